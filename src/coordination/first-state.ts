@@ -115,7 +115,7 @@ function awaitSlaves(state: State, { silent }: Journal): void {
       if (isGivenUp) endGrace(state.grace, slave);
       continue;
     }
-    // Its heartbeats count even before its link is back, since it may still be waiting to dial again.
+    // A slave's heartbeats count even before its link is back, since it may still be waiting to dial again.
     stepTally(state.tally, { kind: 'enrolled', slave, store, bootNonce: boot.nonce, now });
     stepTally(state.tally, { kind: 'link-closed', slave });
     if (slave === silent) stepTally(state.tally, { kind: 'silent-before', slave });

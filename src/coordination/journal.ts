@@ -34,16 +34,16 @@ export interface Journal {
   readonly clusterId: string;
   readonly settings: ClusterSettings;
   readonly lastNumber: Epoch;
-  /** What forced quorums have passed over (J13). */
+  /** The ranges of epochs that forced quorums have skipped (J13). */
   readonly lostEpochs?: readonly LostEpochs[] | undefined;
   readonly failedStores: readonly StoreId[];
   /** The time of this start of the coordination server, for earlier versions. */
   readonly start: number;
-  /** How this server is called, if there are several. It is not kept. */
+  /** This server's name, if there are several. Not stored. */
   readonly server?: string;
-  /** The slave in the process of the leader before this one, if that has fallen silent. It is not kept. */
+  /** The slave in the previous leader's process, if that leader has fallen silent. Not stored. */
   readonly silent?: SlaveId | undefined;
-  /** What all servers of the cluster can (`common/feature-version.ts`). */
+  /** The feature version that all servers of the cluster support (`common/feature-version.ts`). */
   readonly level: number;
   readonly slaves: readonly SlaveRecord[];
   readonly configurations: readonly Configuration[];
@@ -53,7 +53,7 @@ export interface Journal {
   readonly events: readonly ClusterEvent[];
   /** In hex. Undefined in journals from before heartbeats were signed. */
   readonly heartbeatSecret?: string;
-  /** Undefined if there have never been any but `default`, without a password. */
+  /** Undefined if there has never been a user other than `default` without a password. */
   readonly users?: UsersRecord;
   /** In milliseconds since 1970. Undefined if there has been none. */
   readonly lastBackupAt?: number;
@@ -72,7 +72,7 @@ export interface UsersRecord {
   readonly libraries?: readonly string[] | undefined;
   /** Left out if no machine has found a dump. */
   readonly dump?: DumpLoad | undefined;
-  /** What is in force, and what the options last said. Each is left out if it was never set. */
+  /** The `maxmemory` in force, and the one that the options last asked for. Each is absent if it was never set. */
   readonly maxmemory?: Maxmemory | undefined;
   readonly maxmemoryOptions?: AskedMaxmemory | undefined;
   /** The move that is under way, or else the last one. */
@@ -95,7 +95,7 @@ type Head = Pick<
 interface PartitionRecord {
   readonly configuration: Configuration;
   readonly intention?: Intention | undefined;
-  /** Earlier versions drop it. */
+  /** Earlier versions drop this field. */
   readonly removals?: Removals | undefined;
 }
 
@@ -103,7 +103,7 @@ interface PartitionRecord {
 export const OTHER_REPLICAS =
   'Start this server with an empty directory, and it recovers the metadata log from the other voters. With piazza-server, move only its folder "coordination" aside, and keep the rest. If too few voters are left, use piazza-client force-quorum; if there are none, restore a backup into a new cluster. Never put an old version of the directory back';
 
-/** A version that does not know the feature version must not lead. */
+/** The format rises with the feature version, so that a program that does not know that version cannot lead. */
 const formatOf = (level: number): number => level + 1;
 
 const HEAD_KEY = Buffer.from('m');
@@ -153,7 +153,7 @@ const LIMIT = { records: 65_536, bytes: 1 << 28 };
 /** To which cluster the store belongs; undefined if it is empty. Does not read the rest. */
 export const clusterIn = (store: OrderedStore): string | undefined => headIn(store)?.clusterId;
 
-/** The feature version of that cluster. */
+/** The feature version of the store's cluster. */
 export const featureVersionIn = (store: OrderedStore): number => headIn(store)?.level ?? 1;
 
 export function historyIn(store: OrderedStore): EpochHistory | undefined {
@@ -164,7 +164,7 @@ export function historyIn(store: OrderedStore): EpochHistory | undefined {
 function headIn(store: OrderedStore): Head | undefined {
   const bytes = store.get(HEAD_KEY);
   if (bytes === undefined) return undefined;
-  // A journal from before starts were numbered, or before there were formats, does not have these.
+  // Old journals lack `start` and `format`.
   const {
     start = 0,
     format = 1,

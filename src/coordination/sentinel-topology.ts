@@ -15,21 +15,24 @@ export interface Knowledge {
   readonly view: View;
   /** The gateway of the server that leads. */
   readonly leader: Address;
-  /** The other coordination servers, each with its port of the same kind as the one that is asked. */
+  /**
+   * The other coordination servers, each with its gateway port or its Sentinel port, whichever kind the client has
+   * asked.
+   */
   readonly others: readonly Address[];
-  /** Whether this is the only one, and always was. */
+  /** Whether this is the only coordination server, and always was. */
   readonly isAlone: boolean;
 }
 
 export interface Situation {
-  /** The address on which it listens. */
+  /** The address on which this server listens. */
   readonly host: string;
   readonly advertise: string | undefined;
-  /** Whether it is part of `piazza-server`. */
+  /** Whether this server is part of `piazza-server`. */
   readonly isBeside: boolean;
 }
 
-/** At the Sentinel port. */
+/** The topology that is reported at the Sentinel port. */
 export function sentinelTopologyOf(knowledge: Knowledge, situation: Situation): Topology | undefined {
   const { view, leader, others, isAlone } = knowledge;
   const { host, advertise, isBeside } = situation;
@@ -40,14 +43,17 @@ export function sentinelTopologyOf(knowledge: Knowledge, situation: Situation): 
   return { ...topology, isHostDialled: isAlone || (isAnyHost(host) && isLoopback(topology.master.host)) };
 }
 
-/** At the gateway's port. Slaves that are gateways answer SENTINEL in the same way, so they are listed. */
+/**
+ * The topology that is reported at the gateway's port. Slaves that are gateways answer SENTINEL, too, so they are
+ * listed.
+ */
 export const gatewaySentinelTopologyOf = (knowledge: Knowledge, situation: Situation): Topology | undefined =>
   sentinelTopologyOf(
     { ...knowledge, others: [...knowledge.others, ...slaveGatewaysOf(knowledge.view, situation.host)] },
     situation,
   );
 
-/** Only those that the clients of this server can reach. */
+/** The slaves that are gateways, and that the clients of this server can reach. */
 const slaveGatewaysOf = (view: View, host: string): readonly Address[] =>
   traits[view.settings.replication].isServedAnywhere
     ? gatewaysOf(view).filter((slave) => isLoopback(host) || !isLoopback(slave.host))

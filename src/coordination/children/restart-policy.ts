@@ -11,7 +11,7 @@ const DELAY_MAX_MS = 5_000;
 /** If a child ran this long, its exit had nothing to do with how it was started. */
 const YOUNG_MS = 10_000;
 
-/** Wrong usage, and out of reach. Another try would not change either. */
+/** The exit statuses for wrong usage and for an unreachable server. Another try would not change either. */
 const HOPELESS_STATUSES: readonly number[] = [2, 3];
 const HOPELESS_MAX = 5;
 
@@ -25,7 +25,7 @@ export const newborn: History = { delayMs: DELAY_MIN_MS, hopeless: 0 };
 
 export interface Death {
   readonly livedMs: number;
-  /** Undefined if a signal ended it, or if it never started. */
+  /** The exit status. Undefined if a signal ended the child, or if it never started. */
   readonly status: number | undefined;
 }
 

@@ -4,7 +4,7 @@ import { isStopped } from '../membership/stepping-down.ts';
 import { type Input, note, type State } from '../state.ts';
 import { named, phrase } from '../../common/text/phrase.ts';
 
-/** `addresses`: of all that cannot be reached now. */
+/** `addresses` lists all servers that cannot be reached now. */
 export function onAbsentServers(
   state: State,
   { addresses, beside }: Input & { kind: 'absent-servers' },

@@ -14,7 +14,7 @@ import type { Placement } from '../placement/placement.ts';
 import type { State } from '../state.ts';
 import { severityIn } from './severity.ts';
 
-/** A slave that is merely slow is better than a partition with fewer members. */
+/** How many sound slaves must remain for slow ones to be avoided. A slow member is better than too few members. */
 export const soundMinOf = ({ settings }: View, replicasToWrite?: number): number =>
   Math.max(replicasMinOf(settings, replicasToWrite), settings.replicas === 1 ? 1 : 2);
 
@@ -36,7 +36,7 @@ export function avoidedIn({
   );
 }
 
-/** The same slaves for each partition, those in better health first. */
+/** Sorts each partition's slaves so that the healthier ones come first. */
 export function soundFirst(view: View, target: Placement): Placement {
   if ([...view.slaves.values()].every(({ sick }) => sick === undefined)) return target;
   return target.map((wanted) => wanted.toSorted((a, b) => severityIn(view, a) - severityIn(view, b)));

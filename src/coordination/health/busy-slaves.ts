@@ -17,7 +17,7 @@ export function hearBusy(state: State, { slave, isBusy = false, suspect = 0 }: H
   const { busy } = state;
   if (suspect === 0) busy.suspects.delete(slave);
   else busy.suspects.set(slave, suspect);
-  // Members must not elect another owner before they have heard which command that one is not to run.
+  // A suspect command counts as busy, too: members must not elect a new owner before they know which command to refuse.
   if (!isBusy && suspect === 0) return;
   busy.at = state.now;
   extendFences(state, slave);
@@ -26,7 +26,9 @@ export function hearBusy(state: State, { slave, isBusy = false, suspect = 0 }: H
   if (!isKnown || state.now >= after(busy.toldAt, settingsOf(state).heartbeatMs / 2)) tellBusy(state);
 }
 
-/** One message names all, so that their number does not grow with the square of the slaves. */
+/**
+ * Announces all busy slaves in one message, so that the number of messages is not quadratic in the number of slaves.
+ */
 function tellBusy(state: State): void {
   const { busy, now } = state;
   const since: Instant = after(now, -settingsOf(state).heartbeatMs);
@@ -38,7 +40,10 @@ function tellBusy(state: State): void {
   state.effects.push({ kind: 'busy', slaves });
 }
 
-/** A member that is left out for being slow must be sent everything again. It answers when its turn has ended. */
+/**
+ * Makes fences wait for a busy member, which will answer when its event-loop turn ends. If it were left out, all its
+ * data would have to be copied again.
+ */
 function extendFences(state: State, busy: SlaveId): void {
   const until = after(state.now, answerTimeoutMsOf(state));
   for (const round of state.fences.values()) {
@@ -48,7 +53,10 @@ function extendFences(state: State, busy: SlaveId): void {
   }
 }
 
-/** The slave is dead. To be called before its partitions are fenced, so that their next owners know in time. */
+/**
+ * Tells all slaves to refuse the command that a slave has died of, if any. Call this before its partitions are fenced,
+ * so that their next owners know in time.
+ */
 export function quarantineSuspect(state: State, slave: SlaveId): void {
   const { suspects, slaves } = state.busy;
   const command = suspects.get(slave);

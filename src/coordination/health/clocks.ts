@@ -1,5 +1,5 @@
 /**
- * Compares the slaves' wall clocks, and tells a slave that the others contradict which time it is (protocol U7).
+ * Compares the slaves' wall clocks, and sends the correct time to a slave whose clock disagrees (protocol U7).
  *
  *     most slaves agree ─► their time counts, also when some have gone since
  *     no majority yet ───► owners keep their clocks, which their partitions go by already. For the other slaves the
@@ -13,7 +13,10 @@ import type { SlaveRecord } from '../../common/view.ts';
 import { sendTo, type State } from '../state.ts';
 import { type ClockSigns, type Signs, signsOf } from './signs.ts';
 
-/** NTP keeps clocks far closer, and the first report of a slave on a busy machine may be a second late. */
+/**
+ * Clocks this close agree. NTP keeps them far closer, but a slave's first report may be a second late on a busy
+ * machine.
+ */
 const AGREED_MS = 2_000;
 
 /** Monotonic clocks drift apart by less than this share of the time. */
@@ -28,7 +31,7 @@ export function hearClock(state: State, record: SlaveRecord, report: HealthRepor
   const signs = signsOf(sicknesses, record);
   const before = signs.clock;
   const ownLeadMs = report.systemWallMs - report.atMs;
-  // Otherwise its monotonic clock may have stood still, in a suspend.
+  // If the slave's two clocks have moved apart, its monotonic clock may have stood still during a suspend.
   const isSteady = before !== undefined && Math.abs(ownLeadMs - before.ownLeadMs) < STEP_MS;
   const knownMs = isSteady ? before.skewMs - DRIFT_SHARE * (now - before.at) : -Infinity;
   const skewMs = Math.max(report.atMs - now, knownMs);
@@ -45,7 +48,9 @@ export function hearClock(state: State, record: SlaveRecord, report: HealthRepor
 const isRight = (clock: ClockSigns, leadMs: number): boolean =>
   agree(clock.leadMs, leadMs) && agree(clock.systemLeadMs, leadMs);
 
-/** `reporter`: it is told the time anew if its own is wrong. The others are told only what has changed. */
+/**
+ * Compares all clocks. `reporter` is sent the time again if it has drifted; other slaves only if their verdict changes.
+ */
 function compare(state: State, reporter: SlaveRecord): void {
   const { sicknesses, now } = state;
   const known = [...state.view.slaves.values()].flatMap((record) => {
@@ -66,7 +71,7 @@ function compare(state: State, reporter: SlaveRecord): void {
   const leadMs =
     sicknesses.agreedLeadMs ??
     Math.min(...(owners.length > 0 ? owners : unsuspected).map((one) => one.toldLeadMs ?? one.leadMs));
-  // Only clocks that were wrong are here.
+  // Every connected slave has a clock that is known to be wrong, so there is no reference.
   if (leadMs === Infinity) return;
   for (const one of known) {
     const { record, signs } = one;
@@ -81,7 +86,10 @@ function compare(state: State, reporter: SlaveRecord): void {
 const wasOverruled = ({ isOverruled, clock }: Signs): boolean =>
   isOverruled === true || clock?.toldLeadMs !== undefined;
 
-/** What is told arrives late. If that became the next time to tell, it would fall behind ever further. */
+/**
+ * Whether an overruled slave needs the time again. Small differences are ignored: the time always arrives late, so a
+ * time that was sent back and forth would fall ever further behind.
+ */
 const isAdrift = ({ isOverruled, clock }: Signs, leadMs: number): boolean =>
   isOverruled === true && Math.abs((clock?.toldLeadMs ?? Infinity) - leadMs) >= STEP_MS;
 
@@ -90,13 +98,17 @@ const isOwner = ({ view }: State, { id, boot }: SlaveRecord): boolean =>
     ({ members, ownerNonce }) => members[0]?.slave === id && ownerNonce === boot.nonce,
   );
 
-/** It has registered. Its clocks may have stood still meanwhile, and it is told anew whether they are believed. */
+/**
+ * Call this when a slave registers. Its clocks may have stood still meanwhile, so they are judged and answered anew.
+ */
 export function forgetClock({ sicknesses }: State, record: SlaveRecord): void {
   const signs = signsOf(sicknesses, record);
   signs.clock = signs.isOverruled = undefined;
 }
 
-/** The time of most clocks, and of at least two. Otherwise `before`, as long as one of them agrees with it. */
+/**
+ * The time on which a majority of clocks, and at least two, agree. Otherwise that of a clock that agrees with `before`.
+ */
 function majorityOf(leadsMs: readonly number[], before: number | undefined): number | undefined {
   const median = [...leadsMs].sort((a, b) => a - b)[Math.floor((leadsMs.length - 1) / 2)] ?? 0;
   const agreeing = leadsMs.filter((ms) => agree(ms, median)).length;
@@ -104,7 +116,7 @@ function majorityOf(leadsMs: readonly number[], before: number | undefined): num
   return before === undefined ? undefined : leadsMs.find((ms) => agree(ms, before));
 }
 
-/** Undefined if that is not known. A step that the slave doubts by itself (W4) is not held against it. */
+/** Returns undefined if unknown. A clock jump that the slave itself distrusts (W4) is not held against it. */
 export function isClockWrong({ sicknesses }: State, record: SlaveRecord): boolean | undefined {
   const { clock, isOverruled } = signsOf(sicknesses, record);
   const { agreedLeadMs } = sicknesses;

@@ -1,5 +1,5 @@
 /**
- * Slaves whose tables are damaged (K4). The question is asked again before each plan.
+ * Decides, before each plan, what happens to a slave whose tables are damaged (K4).
  *
  *     each of its partitions has a sound member    its store is failed ─► durable ─► `rebuild`: it returns as an empty store
  *     otherwise                                    it stays, and is removed wherever another member is less damaged
@@ -40,7 +40,7 @@ export function onDamaged(state: State, slave: SlaveId, { partitions, why }: Dam
       level: 'warn',
       slave,
     });
-  // The slave has forgotten what it was told if it has just registered, so that is said again.
+  // `irreplaceable` is reset so that it is sent again: a slave that has just registered has forgotten it.
   session.damaged = { partitions: new Set(partitions), why, irreplaceable: undefined };
   state.mustPlan = true;
 }
@@ -60,7 +60,7 @@ export function tendDamaged(state: State): readonly SlaveId[] {
   return leaving;
 }
 
-/** The slave hears of it when it is durable that its store is failed. So a leader that was deposed sends nobody away. */
+/** Sends `rebuild` once the store is durably recorded as failed, so that a deposed leader cannot order a rebuild. */
 export function orderRebuild(state: State, link: LinkId): void {
   state.changes.push(headChangeOf(state));
   state.continuations.push(() => state.effects.push({ kind: 'send', link, message: { kind: 'rebuild' } }));
@@ -93,7 +93,7 @@ export function refusalOfSalvaged(
 function sendAway(state: State, session: Session): void {
   const { slave, store, link } = session;
   state.failedStores.add(store);
-  // Its log will not be there to be the best one, so it must not stand in for the answer of another member (F10).
+  // This slave's log is about to be discarded, so its answer to a fence must not stand in for another member's (F10).
   for (const { answers } of state.fences.values()) answers.delete(slave);
   note(
     state,
@@ -103,10 +103,11 @@ function sendAway(state: State, session: Session): void {
       slave,
     },
   );
-  // Without a link, it hears of it when it registers again.
+  // A slave without a link gets the order when it registers again.
   if (link === undefined) return void state.changes.push(headChangeOf(state));
   orderRebuild(state, link);
-  // It is not told that it is dead, or it would register again meanwhile.
+  // Forget the link, so that the slave is not told that it is dead. Otherwise it would register again before the order
+  // arrives.
   state.links.delete(link);
   session.link = undefined;
 }
@@ -122,7 +123,7 @@ function keep(state: State, session: Session, damaged: Damaged, held: readonly P
   sendTo(state, session.slave, { kind: 'irreplaceable', partitions });
 }
 
-/** Those of which it is a member, or may have become one as a learner. */
+/** The partitions of which the slave is a member, or may have become one as a learner. */
 function partitionsOf(state: State, self: Member): readonly Partition[] {
   const isHeld = (partition: Partition): boolean => {
     const intention = state.intentions.get(partition);
@@ -133,7 +134,9 @@ function partitionsOf(state: State, self: Member): readonly Partition[] {
   return state.view.configurations.map((_, index) => index as Partition).filter(isHeld);
 }
 
-/** By what will be durable before anything that this step writes. */
+/**
+ * The members, counting a configuration that is still being journaled: it is durable before anything this step writes.
+ */
 const membersOf = (state: State, partition: Partition): readonly Member[] =>
   (state.concluding.get(partition) ?? configurationAt(state, partition)).members;
 
@@ -163,7 +166,7 @@ const isNeeded = (state: State, session: Session, partition: Partition): boolean
   traitsOf(state).isSelfGoverned &&
   2 * othersOf(state, session, partition).length < configurationAt(state, partition).members.length;
 
-/** The owner would refuse to remove it, and that request would keep back the one that helps. */
+/** Stops asking for the slave's removal. The owner would refuse, and the request would block a more useful one. */
 function withdrawRemoval({ unfit }: State, slave: SlaveId, partition: Partition): void {
   unfit.get(partition)?.delete(slave);
   if (unfit.get(partition)?.size === 0) unfit.delete(partition);
@@ -177,7 +180,7 @@ function mayLeave(state: State, session: Session, partition: Partition): boolean
   return hasMember(configuration, session) && hasBetter;
 }
 
-/** A member that is alive and has not registered yet is worth waiting for. */
+/** Whether no less damaged member exists. Members that are alive but have not registered yet count, too. */
 const isIrreplaceable = (state: State, session: Session, partition: Partition): boolean =>
   !membersOf(state, partition).some(
     (member) =>

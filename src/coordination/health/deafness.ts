@@ -1,5 +1,6 @@
 /**
- * When a missed window is no death, mostly because most slaves miss it together (protocol U5).
+ * Cases in which a slave that misses its window is not declared dead, mostly because most slaves miss it together
+ * (protocol U5).
  *
  *     most are heard by TCP, but not by UDP      this server's network is at fault: it resigns
  *     most are not heard at all                  it may receive nothing, and then steps down (J10)
@@ -17,14 +18,14 @@ import { settingsOf, type State, traitsOf } from '../state.ts';
 import { signsOf } from './signs.ts';
 import { declareSick } from './verdicts.ts';
 
-/** Another server has taken over by then, if one can. */
+/** How long slaves are spared while this server tries to resign. Another server has taken over by then, if one can. */
 const RESIGNING_MS = 3_000;
 const FINDING_MS = 10_000;
 
 /** On a network that loses packets, one window may have no heartbeat by chance. */
 const UNLUCKY_WINDOWS = 3;
 
-/** A message that comes so many heartbeats after the last one shows that the process has outlived them. */
+/** A TCP message that arrives this many intervals after the last heartbeat shows that the process is still running. */
 const OUTLIVED_BEATS = 2;
 
 const aliveOf = ({ view }: State): readonly SlaveRecord[] =>
@@ -36,7 +37,7 @@ function areMost(state: State, is: (record: SlaveRecord) => boolean): boolean {
   return count >= 2 && 2 * count > alive.length;
 }
 
-/** Whether its control link brings messages, although its heartbeats do not come. */
+/** Whether messages arrive on the slave's control link, although its heartbeats do not. */
 export function isHeardByTcpOnly(state: State, slave: SlaveId): boolean {
   const record = state.view.slaves.get(slave);
   const session = state.sessions.get(slave);
@@ -48,7 +49,7 @@ export function isHeardByTcpOnly(state: State, slave: SlaveId): boolean {
   );
 }
 
-/** Whether a slave whose window has ended without a heartbeat that counts gets another one. */
+/** Whether a slave gets another window, after one has ended without a heartbeat that counts. */
 export function isSpared(state: State, slave: SlaveId): boolean {
   const record = state.view.slaves.get(slave);
   const isHung = (one: SlaveRecord): boolean => {
@@ -74,20 +75,21 @@ export function isSpared(state: State, slave: SlaveId): boolean {
 const silentMsOf = (state: State, record: SlaveRecord): number =>
   state.now - signsOf(state.sicknesses, record).beatAt;
 
-/** One whose main loop is stuck goes on sending heartbeats. */
+/** Whether no heartbeats arrive at all. A slave whose main loop is stuck still sends them, so it is not silent. */
 const isSilent = (state: State, record: SlaveRecord): boolean =>
   silentMsOf(state, record) >= settingsOf(state).windowMs / 2;
 
 const isSilentWithMost = (state: State, record: SlaveRecord): boolean =>
   isSymmetric(settingsOf(state)) && isSilent(state, record) && areMost(state, (one) => isSilent(state, one));
 
-/** A death leaves no gap between two heartbeats. */
+/** Whether any slave's heartbeat numbers had a recent gap. Gaps mean packet loss, since a death leaves none. */
 const areBeatsLost = (state: State, withinMs: number): boolean =>
   aliveOf(state).some((record) => state.now < after(signsOf(state.sicknesses, record).gapAt, withinMs));
 
 /**
- * Whether this heartbeat is the first of a slave that has just been declared dead, and its number shows that those before it
- * were sent. Those of a paused process were not. If those of others are missing, too, this server may be at fault.
+ * Whether a slave was declared dead only because its network lost its heartbeats. The number of its first heartbeat
+ * afterwards shows that earlier ones were sent, which a paused process would not have done. Returns false if other
+ * slaves' heartbeats are missing, too, since this server may then be at fault.
  */
 export function wasWindowLost(state: State, { slave, store, bootNonce, sequence }: Heartbeat): boolean {
   const record = state.view.slaves.get(slave);
@@ -104,7 +106,10 @@ export function wasWindowLost(state: State, { slave, store, bootNonce, sequence 
   return isAlone && hearsOthers && sequence > (signs.sequence ?? Infinity) + OUTLIVED_BEATS;
 }
 
-/** It is known to hang, and its partitions have gone on without it. It would only register again. */
+/**
+ * Whether the slave's disk is known to hang, and no partition waits for it. If declared dead, it would only register
+ * again.
+ */
 function holdsUpNobody(state: State, { id, sick }: SlaveRecord): boolean {
   const awaited = traitsOf(state).isMajorityEnough ? 1 : Infinity;
   const isAwaited = ({ members }: Configuration): boolean =>
@@ -123,7 +128,7 @@ export function checkAnswers(state: State): void {
     resign(state);
 }
 
-/** Returns for how long it has been trying. */
+/** Tries to give up the leadership, and returns for how many milliseconds this server has been trying. */
 function resign({ sicknesses, effects, now }: State): number {
   const { deaf } = sicknesses;
   const since = deaf !== undefined && now - deaf.at < RESIGNING_MS ? deaf.since : now;

@@ -4,7 +4,7 @@
  *     a majority of the members agrees    each of the others is told that it is damaged (`damaged-slaves.ts`)
  *     all have reported, no majority      nobody knows who is right: the partition is reported as diverged
  *
- * It keeps only the last report of each slave. Nothing of this is in the journal.
+ * Only the last report of each slave is kept. Nothing of this is in the journal.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { PartitionDigests, TableDigest } from '../../common/message/control.ts';
@@ -33,7 +33,7 @@ function compare(state: State, partition: Partition, at: TableDigest): void {
     sendTo(state, slave, { kind: 'diverged', partition });
 }
 
-/** The members that have reported a digest of this position, by what it says. */
+/** The members that have reported a digest for this log position, grouped by digest. */
 function groupsAt(state: State, partition: Partition, at: TableDigest): readonly (readonly SlaveId[])[] {
   const groups = new Map<string, SlaveId[]>();
   for (const { slave, store } of configurationAt(state, partition).members) {

@@ -91,7 +91,10 @@ export function onHeartbeat(state: State, { heartbeat, from, now }: Input & { ki
   state.effects.push({ kind: 'answer-heartbeat', to: from, start: { slave, store, bootNonce }, answer });
 }
 
-/** A slave that has not found a new leader needs no further window if most others have not heard it for one (J11). */
+/**
+ * Declares a slave dead early if it has not registered with this leader, and most slaves have not heard it for a window
+ * (J11).
+ */
 function declareCutOffDead(state: State): void {
   const heard = [...complaints(state.tally, state.now).values()];
   const alive = tallied(state.tally);
@@ -142,7 +145,7 @@ function noteSuspicion(state: State, slave: SlaveId): void {
 
 function declareUnheardDead(state: State, slave: SlaveId, why: 'window' | 'stuck' | 'refused'): void {
   const session = state.sessions.get(slave);
-  // It sends heartbeats when it is welcomed. That waits for the journal, which may take a while.
+  // A slave starts its heartbeats when it is welcomed. The welcome waits for the journal, which may take a while.
   if (why === 'window' && session?.link !== undefined && !session.isWelcome)
     return expectHeartbeats(state, session);
   const record = state.view.slaves.get(slave);
@@ -163,14 +166,17 @@ function declareUnheardDead(state: State, slave: SlaveId, why: 'window' | 'stuck
   if (state.now < state.planFrom && areAllAccountedFor(state)) state.planFrom = state.now;
 }
 
-/** It gets another window. */
+/** Gives the slave another window. */
 function spare(state: State, { id: slave, store, boot }: SlaveRecord): void {
   stepTally(state.tally, { kind: 'enrolled', slave, store, bootNonce: boot.nonce, now: state.now });
   if (state.sessions.get(slave)?.link === undefined) stepTally(state.tally, { kind: 'link-closed', slave });
   else changeStage(state, slave, 'heard');
 }
 
-/** A slave that still runs registers again at once. It must not be given back what it has just held up. */
+/**
+ * Records why a slave missed its window. If it still runs, it registers again at once, and must not get back the
+ * partitions that it has just stalled.
+ */
 function noteCause(state: State, record: SlaveRecord): void {
   const signs = signsOf(state.sicknesses, record);
   if (signs.isHung) declareSick(state, record.id, 'disk-hung');
@@ -184,11 +190,11 @@ function noteCause(state: State, record: SlaveRecord): void {
 interface Death {
   readonly why: string;
   readonly cause?: EventCause;
-  /** For how long it has not been heard. */
+  /** For how long the slave has not been heard. */
   readonly silentMs?: number;
 }
 
-/** Its window begins now. */
+/** Starts the slave's window now. */
 export function expectHeartbeats(state: State, { slave, store, nonce: bootNonce }: Session): void {
   stepTally(state.tally, { kind: 'enrolled', slave, store, bootNonce, now: state.now });
   stepTally(state.tally, { kind: 'link-opened', slave });

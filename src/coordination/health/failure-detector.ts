@@ -14,7 +14,7 @@
  */
 import { after, type Instant } from '../../common/time.ts';
 
-/** The two settings of the cluster with these names. */
+/** The cluster settings that time failure detection. */
 export interface HeartbeatTiming {
   /** The time between two heartbeats. */
   readonly heartbeatMs: number;
@@ -25,7 +25,7 @@ export interface HeartbeatTiming {
 export interface Beat {
   /** The number of the datagram since the slave's start. */
   readonly sequence: number;
-  /** How far the slave's main loop has turned. The thread that sends heartbeats goes on even if that loop is stuck. */
+  /** Counts the turns of the slave's main loop. The thread that sends heartbeats goes on even if that loop is stuck. */
   readonly loopCounter: number;
   /** A commit to the slave's store has been stuck for a whole window. */
   readonly commitHung: boolean;

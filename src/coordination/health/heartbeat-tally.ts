@@ -47,7 +47,7 @@ export interface Identity {
 export type Input =
   | ({ readonly kind: 'enrolled'; readonly now: Instant } & Identity)
   | { readonly kind: 'withdrawn'; readonly slave: SlaveId }
-  /** Its process had been silent for a window when it was enrolled. */
+  /** The slave's process had already been silent for a window when it was enrolled. */
   | { readonly kind: 'silent-before'; readonly slave: SlaveId }
   | ({ readonly kind: 'beat'; readonly unheard: readonly SlaveId[]; readonly now: Instant } & Identity & Beat)
   /** The slave's control link. The caller must leave out links of earlier starts. */
@@ -77,7 +77,7 @@ interface Pulse {
   quietSince: Instant;
   /** When the last heartbeat arrived, whether it counts or not. */
   beatAt: Instant;
-  /** When it last said that it is busy. */
+  /** When the slave last reported that it is busy. */
   busyAt: Instant;
   /** Suspect because heartbeats are missing. */
   silent: boolean;
@@ -85,7 +85,7 @@ interface Pulse {
   sequence: number | undefined;
   loopCounter: number | undefined;
   loopCounterBefore: number | undefined;
-  /** The peers that it complains about, and since when. */
+  /** The peers that the slave complains about, and since when. */
   unheard: ReadonlyMap<SlaveId, Instant>;
 }
 
@@ -142,7 +142,7 @@ export function complaints(state: State, now: Instant): ReadonlyMap<SlaveId, Rea
     if (accused === undefined) return false;
     const { linkClosed, beatAt } = accused;
     const isGone = linkClosed || now >= after(suspicionAt(beatAt, config), slackMs);
-    // After the work, the two must hear each other, and then say so in a heartbeat.
+    // After either slave was busy, the two need time to hear each other, and to report that in a heartbeat.
     const recoveredAt = after(later(by.busyAt, accused.busyAt), 2 * config.windowMs + slackMs);
     return isGone || now >= extended(after(since, config.windowMs + slackMs), recoveredAt);
   };
@@ -156,7 +156,7 @@ export function complaints(state: State, now: Instant): ReadonlyMap<SlaveId, Rea
   return all;
 }
 
-/** Whether it is of the enrolled start of its slave, and no later heartbeat has come before it. */
+/** Whether the heartbeat comes from the enrolled start of its slave, and no later one has overtaken it. */
 export function isNewest({ pulses }: State, beat: Identity & Beat): boolean {
   const pulse = pulses.get(beat.slave);
   return isOf(pulse, beat) && isNew(beat, pulse);

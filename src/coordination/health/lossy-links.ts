@@ -9,15 +9,17 @@ export type Ends = readonly [SlaveId, SlaveId];
 
 interface SlowLink {
   readonly ends: Ends;
-  /** For how long it has been slow, less a share of the time for which it has not. */
+  /** For how long the link has been slow. The value decays while it is not. */
   readonly ms: number;
   readonly isNamed: boolean;
 }
 
-/** A link is named when it has been slow for so long, and until all of that time is forgotten. */
+/** The status names a link once it has been slow for this long, and until its slow time has decayed to zero. */
 const NAMED_MS = 2_000;
 
-/** Lost packets show only in some of the probes, so slow time is forgotten slowly: the longest in eight seconds. */
+/**
+ * Lost packets show only in some of the probes, so slow time decays slowly: from its maximum to zero in eight seconds.
+ */
 const DECAY = 1 / 4;
 
 export class LossyLinks {

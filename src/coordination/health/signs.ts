@@ -6,7 +6,7 @@ import type { SlaveRecord } from '../../common/view.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
 import { LossyLinks } from './lossy-links.ts';
 
-/** What is concluded from measurements, which vary. The other sicknesses are facts. */
+/** The sicknesses that are inferred from noisy measurements. The others are plain facts. */
 export const MEASURED = ['udp', 'disk-slow', 'network', 'disk-hung'] as const satisfies readonly Sickness[];
 
 export type Measured = (typeof MEASURED)[number];
@@ -15,37 +15,37 @@ export interface ClockSigns {
   /** How far the slave's monotonic clock is ahead of ours, by the report that came fastest. */
   readonly skewMs: number;
   readonly at: Instant;
-  /** How far its system's wall clock is ahead of its own monotonic one. */
+  /** How far the slave's system wall clock is ahead of its own monotonic clock. */
   readonly ownLeadMs: number;
-  /** How far the wall clock that it believes is ahead of our monotonic clock, and the one that its system shows. */
+  /** How far the wall time that the slave believes, and that of its system, are ahead of our monotonic clock. */
   readonly leadMs: number;
   readonly systemLeadMs: number;
-  /** The same for the time that it was told to use, by this leader or an earlier one. */
+  /** How far the time that this or an earlier leader told the slave to use is ahead of our monotonic clock. */
   readonly toldLeadMs: number | undefined;
 }
 
 export interface Signs {
   readonly store: StoreId;
-  /** The start of the slave that the rest is about. The verdict and its history outlast a restart. */
+  /** The start of the slave that the measurements belong to. The verdict and its history outlast a restart. */
   nonce: string;
   report: HealthReport | undefined;
   reportedAt: Instant;
-  /** When its last heartbeat came, and whether that said that its disk hangs. */
+  /** When the slave's last heartbeat came, and whether it reported a hung disk. */
   beatAt: Instant;
   isHung: boolean;
-  /** The number of that heartbeat, and when one was last found to be missing before the next. */
+  /** The sequence number of the last heartbeat, and when the last two gaps in the sequence were noticed. */
   sequence: number | undefined;
   gapAt: Instant;
   gapBeforeAt: Instant;
-  /** When it was declared dead for a missed window, and whether no heartbeat has come since. */
+  /** When the slave was declared dead for a missed window, and whether no heartbeat has come since. */
   missedAt: Instant;
   isMissing: boolean;
-  /** The last count of its main loop, and since when heartbeats name it, or say that it is busy. */
+  /** The slave's last loop counter, and when it last advanced. It does not advance here while the slave is busy. */
   loop: { readonly counter: number; readonly since: Instant };
-  /** The longest recent delay of its main loop. */
+  /** The longest recent delay of the slave's main loop. */
   lag: { readonly ms: number; readonly at: Instant };
   clock: ClockSigns | undefined;
-  /** Whether it was told to use the others' time. Undefined: it was told nothing in this session. */
+  /** Whether the slave was told to use the others' time. Undefined if it was told nothing in this session. */
   isOverruled: boolean | undefined;
   /** For how long each symptom has shown, less the time for which it has not. */
   readonly symptomsMs: Map<Measured, number>;
@@ -95,7 +95,7 @@ const UNMEASURED = {
   linksMs: new Map<SlaveId, number>(),
 } as const;
 
-/** They begin with the verdict in the journal. */
+/** The signs of a slave. They are created on first use, with the verdict from the journal. */
 export function signsOf({ signs }: Sicknesses, { id, store, boot: { nonce }, sick }: SlaveRecord): Signs {
   const known = signs.get(id);
   if (known?.store === store)
@@ -109,7 +109,9 @@ export function signsOf({ signs }: Sicknesses, { id, store, boot: { nonce }, sic
 
 const LAG_HALF_LIFE_MS = 1_000;
 
-/** A main loop counts at least once for each heartbeat. So many intervals without that are no chance. */
+/**
+ * A main loop counts at least once per heartbeat. After this many intervals without a count, it is taken to be stalled.
+ */
 const STILL_BEATS = 1.5;
 
 /** One heartbeat may be lost. A longer silence may be a paused process. */
@@ -123,7 +125,7 @@ export function noteLag(signs: Signs, ms: number, now: Instant): void {
 }
 
 export function noteBeat(signs: Signs, beat: Heartbeat, heartbeatMs: number, now: Instant): void {
-  // A busy slave counts, too, but answers no probe.
+  // A busy slave advances its counter, too, but answers no probe, so it is treated as stalled.
   if (beat.loopCounter !== signs.loop.counter && beat.isBusy !== true)
     signs.loop = { counter: beat.loopCounter, since: now };
   const stillMs = now - signs.loop.since;
@@ -139,6 +141,6 @@ export function noteBeat(signs: Signs, beat: Heartbeat, heartbeatMs: number, now
   signs.isHung = beat.commitHung;
 }
 
-/** How late its process may have been lately. So much of any delay is not that of a disk or a network. */
+/** The recent lag of the slave's process. This part of any delay is not blamed on its disk or network. */
 export const lagMsOf = (signs: Signs, heartbeatMs: number, now: Instant): number =>
   Math.max(recentLagMs(signs, now), now - signs.beatAt - SILENT_BEATS * heartbeatMs);

@@ -4,10 +4,10 @@ import { after } from '../../common/time.ts';
 import type { State } from '../state.ts';
 import { LINK_DELAY_MS } from './symptoms.ts';
 
-/** The links of a slave that has started are open by then. */
+/** How long a slave that has just started may take to open its links. */
 const STARTING_MS = 5_000;
 
-/** The higher, the more likely. `other`: the slave at the other end. */
+/** A score for how likely `slave` is at fault. `other` is the slave at the other end of the link. */
 export function suspicionOf({ sicknesses, sessions, now }: State, slave: SlaveId, other: SlaveId): number {
   const hasSlowLink = [...sicknesses.signs].some(([from, { report }]) =>
     report?.links.some(({ slave: to, delayMs }) => {

@@ -12,46 +12,50 @@ import type { Measured } from './signs.ts';
 /** A live slave. */
 export interface Observed {
   readonly slave: SlaveId;
-  /** Undefined unless one has come lately. */
+  /** The slave's last health report, if it is recent. */
   readonly report: HealthReport | undefined;
   /** Programs of earlier versions send no reports. */
   readonly isReporting: boolean;
-  /** By how much its next report is late, although none of its heartbeats is missing. */
+  /** By how much the slave's next report is late, although none of its heartbeats is missing. */
   readonly overdueMs: number;
-  /** How much it would cost to do without it. Undefined where a cut between two slaves makes neither sick. */
+  /**
+   * The cost of doing without this slave. Undefined outside symmetric mode, where a cut link makes neither end sick.
+   */
   readonly weight: number | undefined;
-  /** For how long `isAtSlowLink` has held, less a share of the time for which it has not. */
+  /** For how long `isAtSlowLink` has been true. The value decays while it is false. */
   readonly slowLinkMs: number;
-  /** The same for each of its links, whatever the others were like, by the slave at the other end. */
+  /** For how long the link to each peer has been slow, whatever the other links were like. The values decay, too. */
   readonly linksMs: ReadonlyMap<SlaveId, number>;
   readonly lagMs: number;
   readonly isBeating: boolean;
-  /** How often its heartbeats were lost lately, up to twice. */
+  /** The number of recent gaps in the slave's heartbeats, at most two. */
   readonly gaps: number;
   readonly isHung: boolean;
   readonly verdict: Measured | undefined;
 }
 
-/** Half of what TCP waits before it sends a packet again. */
+/** A link with a longer delay is slow. This is half of TCP's retransmission timeout. */
 export const LINK_DELAY_MS = 100;
 
-/** So many times the limit: the probes of three seconds have no answer. */
+/** A link whose delay is this many times the limit counts as cut: three seconds of probes are unanswered. */
 const CUT_LOAD = 15;
 
-/** Longer than a hiccup, or than it takes to see that a machine's other links are slow, too. */
+/**
+ * How long a single link must be slow: longer than a hiccup, or than it takes to see that other links are slow, too.
+ */
 export const SLOW_LINK_MS = 2_000;
 
-/** Longer than one lost packet costs. */
+/** The slow time from which a link counts as lossy. It is more than one lost packet costs. */
 const LOSSY_LINK_MS = 300;
 
-/** TCP has sent a packet three times by then. */
+/** A report that is this late is overdue. TCP has sent a packet three times by then. */
 const OVERDUE_MS = 700;
 
-/** A disk is slow if it takes so many times longer than the slowest of the others, and so much more. */
+/** A disk is slow if it takes `DISK_FACTOR` times as long as the slowest of the others, plus `DISK_MS`. */
 const DISK_FACTOR = 3;
 const DISK_MS = 60;
 
-/** Beside disks that take so long, one that hangs for a moment is no worse. */
+/** If the other disks take this long, a disk that hangs for a moment is no worse than they are. */
 const NEARLY_HUNG_MS = 200;
 
 /** A round trip, or a commit, may meet two delays of a main loop. */
@@ -69,7 +73,7 @@ interface Link {
 export class Symptoms {
   readonly #slaves: readonly Observed[];
   readonly #links: readonly Link[];
-  /** Those with which others are compared. */
+  /** The slaves that serve as the baseline for comparisons. */
   readonly #sound: readonly Observed[];
 
   constructor(slaves: readonly Observed[]) {
@@ -89,14 +93,17 @@ export class Symptoms {
     return has && 2 * others.filter(isAlike).length < others.length;
   }
 
-  /** Whether what was measured says so. Silence does not. */
+  /** Whether measurements show that the slave is well. A lack of measurements is not enough. */
   isWell(one: Observed): boolean {
     if (!one.isBeating || one.isHung || isUnanswered(one)) return false;
     if (one.isReporting && one.report?.diskMs === undefined) return false;
     return (this.#diskLoad(one, 0) ?? 0) <= WELL_SHARE && this.#hasGoodLinks(one);
   }
 
-  /** Most of its links are slow, and at least two, while most others are not. One slow link has no culprit. */
+  /**
+   * Whether most of the slave's links, and at least two, are slow while most others are not. One slow link has no
+   * culprit.
+   */
   #isCutOff(one: Observed): boolean {
     const isOfSound = ({ ends }: Link): boolean =>
       ends.every((end) => end === one || end.verdict !== 'network');
@@ -108,7 +115,7 @@ export class Symptoms {
     return slow >= 2 && 2 * slow > own.length && 2 * slowOthers < Math.max(1, links.length - own.length);
   }
 
-  /** Its links to members are slow in turn, together for as long as a single one would have to be, and no others are. */
+  /** Whether the slave's links to members are slow in turn, for `SLOW_LINK_MS` in total, while no other links are. */
   #isLossy(one: Observed): boolean {
     const lossyOf = ({ linksMs }: Observed): readonly number[] =>
       [...linksMs].flatMap(([slave, ms]) => (slave !== one.slave && ms >= LOSSY_LINK_MS ? ms : []));
@@ -140,8 +147,8 @@ export class Symptoms {
   }
 
   /**
-   * Its control link stands still, and one of its links with it, while nothing else does. Either end may be at fault, but this one
-   * hears no orders.
+   * Whether only the slave's control link and one of its peer links are stalled. Either end of the peer link may be at
+   * fault, but this slave is blamed because it receives no orders.
    */
   #isCutFromLeader(one: Observed): boolean {
     const isOverdue = ({ overdueMs, lagMs }: Observed): boolean => overdueMs > OVERDUE_MS + LAGS * lagMs;
@@ -150,7 +157,7 @@ export class Symptoms {
     return slow.length > 0 && slow.every(({ ends }) => ends.includes(one));
   }
 
-  /** One link stands still for good, or has been slow for long. */
+  /** Whether the slave is blamed for a single link that is cut, or has been slow for long. */
   #isBehindCut(one: Observed): boolean {
     const load = this.#lonelyLoadAt(one);
     return load >= CUT_LOAD || (load > 0 && one.slowLinkMs >= SLOW_LINK_MS);
@@ -160,7 +167,10 @@ export class Symptoms {
     return isWatched(one) && this.#lonelyLoadAt(one) > 0;
   }
 
-  /** Of the only slow link, at the end that must stay away, or both would push each other out in turn. Otherwise 0. */
+  /**
+   * The load of the only slow link, if this slave is the end to avoid; otherwise 0. Only one end is blamed, or the two
+   * would push each other out in turn.
+   */
   #lonelyLoadAt(one: Observed): number {
     const [link, second] = this.#links.filter(isSlow);
     if (link === undefined || second !== undefined || this.#links.length < 3) return 0;
@@ -177,7 +187,10 @@ export class Symptoms {
     return odd === undefined ? isLighter(one, other) : odd === one;
   }
 
-  /** Only its heartbeats get lost, or all but its own, which is what the leader's machine hears when it loses packets. */
+  /**
+   * Whether only this slave's heartbeats get lost, or everyone else's. The latter happens when the slave is on the
+   * leader's machine, and that machine loses packets.
+   */
   #isOddInGaps(one: Observed): boolean {
     const isUnlike = ({ gaps }: Observed): boolean =>
       one.gaps === 0 ? gaps > 0 : one.gaps > 1 && gaps === 0;
@@ -194,7 +207,9 @@ export class Symptoms {
     return 2 * own.filter(({ load }) => load <= WELL_SHARE + usual).length > own.length;
   }
 
-  /** Its commits' time as a share of the limit. `otherwiseMs`: for the others, if none of them has measured. */
+  /**
+   * The slave's commit time as a share of the limit. `otherwiseMs` is the baseline if no other slave has measured one.
+   */
   #diskLoad(one: Observed, otherwiseMs?: number): number | undefined {
     const ownMs = one.report?.diskMs;
     if (ownMs === undefined || ownMs <= WELL_SHARE * DISK_MS) return undefined;
@@ -204,7 +219,7 @@ export class Symptoms {
   }
 }
 
-/** Not a sound slave that is no member: a link over which a replica is copied is slow for a good reason. */
+/** Whether the slave's links are judged. Those of a sound non-member are not: copying a replica slows a link down. */
 const isWatched = ({ weight = 0, verdict }: Observed): boolean => weight > 0 || verdict === 'network';
 
 const isLighter = ({ weight, slave }: Observed, other: Observed): boolean =>

@@ -31,7 +31,7 @@ import { named, phrase } from '../../common/text/phrase.ts';
 
 const JUDGED_EVERY_MS = 100;
 
-/** For how long a symptom must show. Writes stand still for the first two, and only get slower with the others. */
+/** How long a symptom must last for a verdict. The first two stall writes, and the others only slow them down. */
 const LASTING_MS: Readonly<Record<Measured, number>> = {
   network: 300,
   'disk-hung': 600,
@@ -39,7 +39,7 @@ const LASTING_MS: Readonly<Record<Measured, number>> = {
   'disk-slow': 2_500,
 };
 
-/** For how long a slave must be well. That doubles with each relapse that comes soon after a recovery. */
+/** How long a sick slave must be well to recover. The time doubles with each relapse soon after a recovery. */
 const WELL_MS = 3_000;
 const DOUBLED_MAX = 4;
 const RELAPSE_MS = 60_000;
@@ -47,13 +47,13 @@ const RELAPSE_MS = 60_000;
 /** Lost packets show only in some of the probes, so a link's slow time is forgotten slowly. */
 const SLOW_LINK_DECAY = 1 / 8;
 
-/** An older report, or heartbeat, says nothing about now. */
+/** A report or heartbeat is stale after this many failure timeouts. */
 const FRESH_TIMEOUTS = 2;
 
-/** For so long after a lost heartbeat, the network may be losing reports, too. */
+/** For this long after a lost heartbeat, the network may be losing reports, too. */
 const GAPS_MS = 3_000;
 
-/** Less than this fills no link. */
+/** Copying replicas at a lower rate than this saturates no link. */
 const COPYING_BYTES_A_SECOND = 1 << 20;
 
 export function onHealth(state: State, slave: SlaveId, report: HealthReport): void {
@@ -73,7 +73,7 @@ export function hearSigns(state: State, beat: Heartbeat): void {
     noteBeat(signsOf(state.sicknesses, record), beat, settingsOf(state).heartbeatMs, state.now);
 }
 
-/** To be called in every step. Heartbeats make sure that there are enough. */
+/** To be called in every step. Heartbeats make sure that steps are frequent enough. */
 export function judgeSlaves(state: State): void {
   const { sicknesses, now, view } = state;
   if (now - sicknesses.judgedAt < JUDGED_EVERY_MS) return;
@@ -96,7 +96,10 @@ export function judgeSlaves(state: State): void {
   }
 }
 
-/** In symmetric mode one end of a lossy link gets a verdict instead. A link over which replicas are copied is slow for a good reason. */
+/**
+ * Whether the status names lossy links. It does not in symmetric mode, where one end gets a verdict instead, nor while
+ * replicas are copied, which slows links down.
+ */
 const watchesLinks = ({ view, copied, now }: State): boolean =>
   !isSymmetric(view.settings) && perSecond(copied, now) < COPYING_BYTES_A_SECOND;
 
@@ -106,7 +109,10 @@ const slowMsAfter = (ms: number, isSlow: boolean, passedMs: number): number =>
     Math.min(ms + (isSlow ? passedMs : -passedMs * SLOW_LINK_DECAY), SLOW_LINK_MS + JUDGED_EVERY_MS),
   );
 
-/** A link with a culprit says nothing about its other end, now or later. */
+/**
+ * Updates the slow time of each link. A link is forgotten once one end is blamed, since it says nothing about the
+ * other.
+ */
 function linksMsAfter(
   { signs }: Sicknesses,
   one: Observed,
@@ -159,7 +165,7 @@ function lastingOf(
   let lasting: Measured | undefined;
   for (const symptom of MEASURED) {
     const before = signs.symptomsMs.get(symptom);
-    // The first look says nothing about the time before it.
+    // A symptom that is seen for the first time starts at zero.
     const ms = shows(symptom) ? (before ?? -passedMs) + passedMs : (before ?? 0) - passedMs;
     if (ms < 0) signs.symptomsMs.delete(symptom);
     else signs.symptomsMs.set(symptom, Math.min(ms, LASTING_MS[symptom]));
@@ -183,7 +189,7 @@ function recover({ now }: State, signs: Signs, isWell: boolean): void {
   signs.recoveredAt = now;
 }
 
-/** The cause of a slave's death is known. It must show that it is well before it is trusted again. */
+/** Records the known cause of a slave's death. The slave must show that it is well before it is trusted again. */
 export function declareSick(state: State, slave: SlaveId, symptom: Measured): void {
   const record = state.view.slaves.get(slave);
   if (record === undefined) return;
@@ -195,25 +201,27 @@ export function declareSick(state: State, slave: SlaveId, symptom: Measured): vo
 function publish(state: State, record: SlaveRecord): void {
   const { id: slave } = record;
   const sick = sicknessOf(state, record);
-  // Another record of it is on its way to the journal, and must be the last.
+  // The final record of a slave that is leaving or stopping is on its way to the journal, and must not be overwritten.
   if (sick === record.sick || state.parting.has(slave) || state.stopping.get(slave) === 'released') return;
   const changed = { ...record, sick };
   setRecord(state, changed);
   state.changes.push(slaveChange(changed));
   if (isSlowing(sick) && !isSlowing(record.sick)) extendDeadlines(state);
   if (sick === undefined) note(state, 'well', phrase`${named(slave)} is well again`, { slave });
-  // Damage has an event that says more.
+  // Damage has its own, more detailed event.
   else if (sick !== 'damaged')
     note(state, 'sick', sicknessPhrase(named(slave), sick), { level: 'warn', slave, why: sick });
 }
 
-/** Gateways wait for its failover as for a busy slave, although finding the cause has used up their time (U8). */
+/**
+ * Makes gateways wait for a sick slave's failover as for a busy slave, since the diagnosis has used up their time (U8).
+ */
 function extendDeadlines(state: State): void {
   state.busy.at = state.now;
   state.effects.push({ kind: 'busy', slaves: [] });
 }
 
-/** What it has not reported to this server yet stays as it was. */
+/** The slave's worst sickness. Where it has not reported to this server yet, its record is believed. */
 function sicknessOf(state: State, record: SlaveRecord): Sickness | undefined {
   const session = state.sessions.get(record.id);
   const known: readonly (Sickness | false | undefined)[] = [

@@ -50,9 +50,9 @@ const UNREGISTERED_MAX = 1_024;
 
 export interface LinkEvents {
   message(link: LinkId, message: FromSlave): void;
-  /** Of another coordination server, which has proved that its directory is its own. */
+  /** A message from another coordination server, which has proved that its directory is its own. */
   onServer(link: LinkId, message: FromServer): void;
-  /** Of a voter of the journal. */
+  /** An answer from a voter of the journal. */
   answer(link: LinkId, answer: Answer): void;
   closed(link: LinkId): void;
 }
@@ -71,7 +71,7 @@ interface Known {
   readonly link: Link;
   /** Is set while the link is unregistered. */
   cancelDeadline: (() => void) | undefined;
-  /** What it has last registered as, whether it was accepted or not. */
+  /** The identity in the link's last registration, whether that was accepted or not. */
   start: Identity | undefined;
   /** When another coordination server has last said something. */
   greetedAt: Instant | undefined;
@@ -173,18 +173,18 @@ export class ControlLinks {
     return this.#last.bytes;
   }
 
-  /** Whether a slave has registered on it, and was accepted. */
+  /** Whether a slave has registered on the link, and was accepted. */
   isRegistered(id: LinkId): boolean {
     const known = this.#known.get(id);
     return known?.start !== undefined && known.cancelDeadline === undefined;
   }
 
-  /** The address from which it was dialled; undefined if the link is gone. */
+  /** The link's remote address; undefined if the link is gone. */
   addressOf(id: LinkId): string | undefined {
     return this.#known.get(id)?.link.remoteAddress;
   }
 
-  /** The address here that was dialled. */
+  /** The link's local address, which the other end has dialled. */
   ownAddressOf(id: LinkId): string | undefined {
     return this.#known.get(id)?.link.localAddress;
   }
@@ -196,7 +196,7 @@ export class ControlLinks {
     return isLocal(remote, link?.localAddress ?? '') ? '' : remote;
   }
 
-  /** Closes the links of servers that are gone: their machines may not have done that. */
+  /** Closes the links of servers that have fallen silent, since a dead machine does not close its connections. */
   dropSilent(): void {
     for (const { link, greetedAt } of this.#known.values())
       if (greetedAt !== undefined && now() > after(greetedAt, SILENCE_MS + slackMs()))
@@ -220,7 +220,7 @@ export class ControlLinks {
 
   #onFrames(known: Known, frames: readonly Buffer[]): void {
     for (const frame of frames) {
-      // One of the messages before may have closed it.
+      // An earlier message may have closed the link.
       if (!known.link.isOpen) return;
       if (isOfKeeping(frame)) {
         const answer = decodeAnswer(frame);
@@ -238,7 +238,9 @@ export class ControlLinks {
     }
   }
 
-  /** Takes what another coordination server says. Returns false if it is nothing of that, or not proved who says it. */
+  /**
+   * Handles a message from another coordination server. Returns false if the frame is none, or its sender is unproven.
+   */
   #tookFromServer(known: Known, frame: Buffer): boolean {
     const message = decodeFromServer(frame);
     if (message === undefined) return false;

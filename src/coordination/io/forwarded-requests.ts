@@ -55,7 +55,10 @@ export const forwardedRequestOf = ({ kind, change }: SharedOrder): readonly Buff
 
 export const REREAD = 'REREAD';
 
-/** `NOTHING` only follows a declaration on its link. */
+/**
+ * `NOTHING` is a no-op that is sent after a declaration on the same link. Its reply shows that the declaration has
+ * arrived.
+ */
 export const rereadForwardedRequestOf = (step: 'DIGEST' | 'DECLARE' | 'NOTHING'): readonly Buffer[] =>
   [REREAD, step].map((word) => Buffer.from(word));
 
@@ -66,7 +69,7 @@ export const CROSS_SLOT = 'CROSSSLOT';
 export const crossSlotForwardedRequestOf = ({ command, client }: CrossSlot): readonly Buffer[] =>
   [CROSS_SLOT, command, client].map((text) => Buffer.from(text));
 
-/** Undefined: it is another forwarded request, or invalid. */
+/** Decodes a forwarded order. Returns undefined for any other request, or an invalid one. */
 export function orderForwardedRequestIn([kind, json]: readonly Buffer[]): SharedOrder | undefined {
   const name = ORDER_KINDS.find((one) => one.toUpperCase() === kind?.toString());
   if (json === undefined || name === undefined) return undefined;
@@ -79,13 +82,16 @@ export function orderForwardedRequestIn([kind, json]: readonly Buffer[]): Shared
   }
 }
 
-/** Why the leader has not done it. If it is of an earlier version, it does not know what is meant. */
+/** Why the leader refused a forwarded order, if it did. No reply means that its version does not know the order. */
 export function refusalIn(reply: Reply | undefined): Refusal {
   if (reply === undefined) return 'the leading coordination server does not support this: upgrade it first';
   return reply instanceof Failure ? reply.text.replace(/^ERR /, '') : undefined;
 }
 
-/** What a client hears when its `PIAZZA …` has been to the leader. An order may be carried out although the reply is an error. */
+/**
+ * The client's reply to a `PIAZZA …` that was forwarded to the leader. An order may be carried out despite an error
+ * reply.
+ */
 export function forwardedReplyOf(args: readonly Buffer[], reply: Reply | undefined): Reply | undefined {
   if (!(reply instanceof Failure) || !reply.text.startsWith('ERR ')) return reply;
   const row = piazzaSubcommandOf(args[1] ?? '');

@@ -79,7 +79,7 @@ interface FrontOptions {
   readonly peerPort: number;
   /** Where the gateway listens. */
   readonly host: string;
-  /** Whether it is part of `piazza-server`. */
+  /** Whether this server is part of `piazza-server`. */
   readonly isBeside: boolean;
   readonly leader: Leader;
   readonly observer: Observer;
@@ -94,7 +94,7 @@ export class Front {
   readonly #configuration: Settings;
   #shown: Shown;
   #gateway: Gateway | undefined;
-  /** A gateway with other settings is about to take its place. */
+  /** Whether the gateway is being replaced by one with other settings. */
   #isMoving = false;
   #isClosed = false;
 
@@ -178,7 +178,7 @@ export class Front {
     return this.#options.dataset.dump;
   }
 
-  /** Undefined while they are not known. */
+  /** The users' ACL lines. Undefined while the users are not known. */
   get users(): readonly string[] | undefined {
     const { accounts } = this.#options;
     return accounts.isKnown ? linesOf(accounts.users) : undefined;
@@ -233,7 +233,10 @@ export class Front {
     return this.#order({ kind: 'functions', change }, by);
   }
 
-  /** `change`: as JSON. Cluster clients send the same one to every slave, and expect each to do it. */
+  /**
+   * Applies a change, given as JSON, that a slave passes on. Cluster clients send the same change to every slave, and
+   * expect each to succeed.
+   */
   async changeForSlave({ kind, change, by }: SlaveOrder): Promise<Refusal> {
     const order = orderForwardedRequestIn([Buffer.from(kind.toUpperCase()), Buffer.from(change)]);
     if (order?.kind === 'maxmemory') return this.#order(order, by);
@@ -241,7 +244,7 @@ export class Front {
     return this.changeLibraries(repeatable(this.#options.runner.state.users.libraries, order.change), by);
   }
 
-  /** A client of another server has published this. */
+  /** Delivers a pub/sub message that a client of another server has published. */
   deliver(words: readonly Buffer[]): void {
     const message = publishedIn(words);
     if (message !== undefined) this.gateway.deliver(message);
@@ -275,7 +278,9 @@ export class Front {
     return (await runner.order(order, by)) ?? (await leader.usersUnheard(order.kind));
   }
 
-  /** A gateway has some settings for life, and the cluster that was found has others. */
+  /**
+   * Restarts the gateway, because the cluster that was found differs in settings that a running gateway cannot change.
+   */
   async #serveAnew(): Promise<void> {
     if (this.#isMoving) return;
     this.#isMoving = true;

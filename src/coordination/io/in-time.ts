@@ -1,6 +1,6 @@
 /** A bound on the wait for an answer. */
 
-/** Undefined if it takes longer. */
+/** Resolves with undefined if `value` takes longer than `msMax`. */
 export async function inTime<Value>(value: Promise<Value>, msMax: number): Promise<Value | undefined> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<undefined>((resolve) => {

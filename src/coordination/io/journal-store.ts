@@ -1,5 +1,6 @@
 /**
- * Opens the directory of the metadata log (journal), and makes from what is there the journal of this start.
+ * Opens the directory of the metadata log (journal), and derives from its contents the journal with which this server
+ * starts.
  *
  *     directory ─► store ─┬─ a journal       its cluster, with the settings of this start
  *                         ├─ empty           others may have the journal; if nobody has, a new cluster
@@ -70,7 +71,10 @@ class JournalError extends Error {
 
 export interface JournalOptions {
   readonly dir: string;
-  /** Whether there are other servers. Then a damaged journal is set aside, and an empty one is another voter (J5). */
+  /**
+   * Whether there are other servers. If so, a damaged journal is set aside, and the empty directory is a new voter
+   * (J5).
+   */
   readonly hasOthers: boolean;
   readonly warn: (text: string) => void;
   /** Called if the store fails later, while it is in use. The server must stop. `line` says what to do. */
@@ -81,11 +85,11 @@ export interface JournalDirectory {
   readonly store: DurableStore;
   readonly own: OwnDirectory;
   readonly voter: Voter;
-  /** Whether a damaged one was set aside here. So there has been a cluster. */
+  /** Whether a damaged journal was set aside in this directory, which proves that a cluster has existed. */
   readonly hasLostJournal: boolean;
 }
 
-/** What a journal counts as that was never kept anywhere else: one change, and one vote. */
+/** The position given to a journal that was never replicated. It counts as one change, with one voter. */
 const FIRST = { term: 0, number: 1 };
 
 /** Rejects with a `JournalError` if the directory is in use, unwritable, damaged, or holds something else. */
@@ -122,7 +126,7 @@ async function openAt(dir: string, options: JournalOptions): Promise<JournalDire
   }
 }
 
-/** Heartbeats can be signed. */
+/** A journal that has the secret for signing heartbeats. */
 export type StartJournal = Journal & { readonly heartbeatSecret: string };
 
 /** The journal with which this start goes on. `known` is undefined for a new cluster. */
@@ -155,7 +159,9 @@ export function journalOfStart(
 /** What `--script-time-limit` was by default before this feature version. */
 const EARLIER_LIMIT = { ms: 5_000, beforeLevel: 9 };
 
-/** An upgrade brings today's default, although the options are not new. */
+/**
+ * Replaces the earlier default script time limit by the current one on an upgrade, although the options are unchanged.
+ */
 function withoutEarlierLimit(journal: Journal, wanted: ClusterSettings): Journal {
   const { scriptTimeLimitMs, ...settings } = journal.settings;
   const isEarlier = journal.level < EARLIER_LIMIT.beforeLevel && scriptTimeLimitMs === EARLIER_LIMIT.ms;
@@ -171,13 +177,16 @@ function recordOfStart(
   return withMaxmemoryOptions(known?.users, optionsAt(known?.level ?? FEATURE_VERSION, edit, warn));
 }
 
-/** Servers pass on the users of the highest version (S2), and some may know one that a forced quorum has lost. */
+/** Raises the users' version above any that a forced quorum may have lost, since servers pass on the highest (S2). */
 const beyondAllVersions = (users: UsersRecord = { version: 0, lines: linesOf(openUsers) }): UsersRecord => ({
   ...users,
   version: Math.max(users.version + 1, Math.floor(wallNow())),
 });
 
-/** The voters that are gone may have given out further epochs (J13). Members that elect their owner count by themselves. */
+/**
+ * After a forced quorum, skips the epochs that the lost voters may have given out (J13). Members that elect their owner
+ * count epochs by themselves.
+ */
 function beyondLostEpochs(journal: Journal, isForced: boolean): Journal {
   if (!isForced || traits[journal.settings.replication].isSelfGoverned) return journal;
   const after = journal.lastNumber;
@@ -188,24 +197,28 @@ function beyondLostEpochs(journal: Journal, isForced: boolean): Journal {
 const keepsMembersMin = (known: Journal | undefined, isForced: boolean): boolean =>
   known === undefined || (isSymmetric(known.settings) && !isForced);
 
-/** Different for all options that change the cluster. */
+/** A hash of all options that change the cluster. */
 export function markOfOptions(config: CoordinationConfig, declared: DeclaredUsers | undefined): string {
-  // The users are part of it, because directories have marks that were made with them: without rules that change nothing.
+  // The users are hashed, too, without rules that change nothing, to match the marks in existing directories.
   const marked = declared?.kind === 'replace' ? { ...declared, fullLines: undefined } : declared;
   const lines = marked && linesOf(usersBy(marked, openUsers, []));
-  // Directories also have marks with the earlier default of the limit. An option that asks for that value needs another mark.
+  // Existing marks also contain the earlier default of the script time limit. Setting that value explicitly needs
+  // another mark.
   const { scriptTimeLimitMs = EARLIER_LIMIT.ms } = config;
   const asked = config.scriptTimeLimitMs === EARLIER_LIMIT.ms ? [EARLIER_LIMIT.ms] : [];
   const options = [clusterSettingsOf({ ...config, scriptTimeLimitMs }), lines, ...boundOf(config), ...asked];
   return createHash('sha256').update(JSON.stringify(options)).digest('hex');
 }
 
-/** Without these options, the mark is that of versions that do not have them. */
+/** The `maxmemory` options, only if set, so that the mark otherwise equals that of versions without them. */
 const boundOf = (config: CoordinationConfig): readonly Maxmemory[] =>
   [maxmemoryOf(config)].filter((options) => !isSameMaxmemory(options, NO_MAXMEMORY));
 
 interface JournalStoreDeps {
-  /** A takeover changes no setting (J14). Only a server does that was started with other options than before. */
+  /**
+   * Whether this server was started with other options than before. Only then do settings change, not on a takeover
+   * (J14).
+   */
   readonly areOptionsNew: boolean;
   /** An edit of `maxmemory` and its policy that no leader has taken since the start of this server (M8). */
   readonly edit?: MaxmemoryEdit | undefined;
@@ -249,7 +262,7 @@ function openStore(
   }
 }
 
-/** Undefined if there is none yet. */
+/** Reads the journal. Returns undefined if the store has none yet. */
 export function journalIn(store: OrderedStore, dir: string): Journal | undefined {
   try {
     const journal = readJournal(store);
@@ -264,7 +277,7 @@ export function journalIn(store: OrderedStore, dir: string): Journal | undefined
   }
 }
 
-/** Apart from what a voter has without a journal. */
+/** Whether the store is empty, apart from the records that a voter has even without a journal. */
 const isEmpty = (store: OrderedStore): boolean =>
   store
     .range(Buffer.from([0]), Buffer.from([0xff]), { records: VOTER_KEYS.length + 1, bytes: Infinity })

@@ -16,21 +16,27 @@ import type { Keeping } from '../../common/message/admin.ts';
 import { after, type Instant } from '../../common/time.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
 
-/** In the directory of the metadata log. */
+/** The file's name, in the directory of the metadata log. */
 const FILE = 'last-contact';
 
 /** A contact is confirmed after two failure timeouts, but no sooner than this. */
 const CONFIRM_MS_MIN = 2_000;
 
-/** Milliseconds since 1970. All have this length, so the file is overwritten in place, and never empty in between. */
+/** The time is padded to this many digits, so that the file is overwritten in place, and never empty in between. */
 const DIGITS = 16;
 
 interface LastContactOptions {
-  /** Undefined: it is not kept across restarts. */
+  /** Without a file, the time is not kept across restarts. */
   readonly file: string | undefined;
-  /** Longer than a leader is believed after its last word. The file is written once in this time. */
+  /**
+   * When a contact is confirmed: later than a leader is trusted after its last message. The file is written once per
+   * interval.
+   */
   readonly confirmMs: number;
-  /** Without a journal, its contacts say nothing about the one with which a forced quorum goes on. */
+  /**
+   * Whether this server holds the journal. If not, its contacts say nothing about the journal that a forced quorum
+   * uses.
+   */
   readonly isVoter: () => boolean;
   readonly log: Pick<Log, 'warn'>;
 }
@@ -39,7 +45,7 @@ export class LastContact {
   readonly #options: LastContactOptions;
   #at: number | undefined;
   #unconfirmed: { readonly since: Instant; readonly wallMs: number } | undefined;
-  /** A disk that hangs gets no further write. */
+  /** The write in progress. There is at most one, so that writes do not pile up on a hung disk. */
   #writing: Promise<void> | undefined;
   #hasWarned = false;
 
@@ -48,12 +54,12 @@ export class LastContact {
     if (options.file !== undefined) this.#at = this.#read(options.file);
   }
 
-  /** In milliseconds since 1970; undefined if it is not known. */
+  /** The time of the last contact, in milliseconds since 1970; undefined if it is not known. */
   get at(): number | undefined {
     return this.#options.isVoter() ? this.#at : undefined;
   }
 
-  /** The status has it only while there is no quorum. */
+  /** Adds the time of the last contact to the status, but only while there is no quorum. */
   addedTo(keeping: Keeping): Keeping {
     const lastContactAt = keeping.trouble === undefined ? undefined : this.at;
     return lastContactAt === undefined ? keeping : { ...keeping, lastContactAt };

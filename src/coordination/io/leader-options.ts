@@ -21,18 +21,20 @@ export interface LeaderOptions {
   readonly beside: SlaveId | undefined;
   readonly links: () => ControlLinks;
   readonly ports: () => ServerPorts;
-  /** Of this process. Undefined if the slave beside it reports that, or before its ports are open. */
+  /**
+   * This process's resource usage. Undefined if a slave in the same process reports it, or before the ports are open.
+   */
   readonly usage: () => Usage | undefined;
   /** Called when the coordinator has begun. */
   readonly begun: () => void;
-  /** Another server leads, and has told us this. */
+  /** Called when another server leads, with the state that it has sent. */
   readonly follows: (leader: Leading) => void;
-  /** Which server is heard as the leader, or which others are there, may have changed. */
+  /** Called when the leader, or the set of other servers, may have changed. */
   readonly changed: () => void;
   readonly users: (users: UsersRecord) => void;
   /** Does what a client of another server wants from the leader. */
   readonly forwardedRequest: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
-  /** A client of another server has published this. */
+  /** Called with a pub/sub message that a client of another server has published. */
   readonly published: (words: readonly Buffer[]) => void;
   /** What INFO says of the cluster. */
   readonly info: () => readonly InfoSection[];

@@ -1,5 +1,5 @@
 /**
- * Drives the leader election: finds the metadata log (journal), and moves the coordinator with it.
+ * Drives the leader election: finds the metadata log (journal), and runs the coordinator while this server leads.
  *
  *     slaves register ─► `leading/leadership.ts` ─► the journal of this start is durable ─► the coordinator begins
  *     servers connect
@@ -44,12 +44,15 @@ import type { Users } from '../../redis/users/users.ts';
 import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
 import { isAlone } from '../leading/company.ts';
 
-/** A slave that gets no answer for 5 s tries elsewhere, and does not know why (`slave/io/control-link.ts`). */
+/**
+ * A registration is refused after this wait. After 5 s the slave would leave without knowing why
+ * (`slave/io/control-link.ts`).
+ */
 const ANSWER_MS = 4_000;
 
 const RESIGN_MS = 20;
 
-/** With `--keepers all`. More would only cost time: five outlive any two. */
+/** The number of voters with `--keepers all`. More would only cost time: five survive the loss of any two. */
 const VOTERS_MAX = 5;
 
 export class Leader {
@@ -172,13 +175,17 @@ export class Leader {
     };
   }
 
-  /** Nobody leads, so what this start has found or was told is outdated. */
+  /**
+   * Shows the stored journal while nobody leads, since what this server read at its start, or was told, is outdated.
+   */
   #showOwnJournal(): void {
     if (!this.isLeading && this.elsewhere === undefined)
       this.#runner?.show(this.#journals.stored() ?? this.#journal);
   }
 
-  /** What a forced quorum skips counts before it is stored. */
+  /**
+   * The epoch history. While this server leads, epochs that a forced quorum skips count even before they are stored.
+   */
   get #history(): EpochHistory | undefined {
     const stored = this.#storedHistory.at(this.#options.directory.voter.durable);
     if (stored === undefined) return undefined;
@@ -198,12 +205,15 @@ export class Leader {
     return this.isLeading ? undefined : this.#peers.standby.leader;
   }
 
-  /** Whether it leads, and is not cut off from the others. */
+  /** Whether this server leads, and is not cut off from the others. */
   get isHeard(): boolean {
     return this.isLeading && this.#leadership.isHeard(now());
   }
 
-  /** The gateway of `elsewhere`, while that server is heard. The link to one that has vanished stays open for longer. */
+  /**
+   * The gateway of another server that leads, only while it is heard. An open link is no proof: it outlasts a vanished
+   * server.
+   */
   get heardLeader(): Address | undefined {
     const { elsewhere } = this;
     if (elsewhere === undefined || elsewhere.server !== this.#leadership.leaderAt(now())) return undefined;
@@ -232,12 +242,12 @@ export class Leader {
     return this.#peers.gateways;
   }
 
-  /** Clients of all other servers hear it. */
+  /** Sends a pub/sub message to the clients of all other servers. */
   publish(words: readonly Buffer[]): void {
     this.#peers.publish(words);
   }
 
-  /** Lets the server that leads do what a client wants. */
+  /** Forwards a client's request to the leader. */
   ask(leader: Leading, words: readonly Buffer[], by: string): Promise<Reply | undefined> {
     return this.#peers.standby.ask(leader, words, by);
   }
@@ -269,7 +279,7 @@ export class Leader {
     return this.#journals.noteRewrite(step);
   }
 
-  /** For heartbeats. */
+  /** The key with which this start of a slave signs its heartbeats. */
   keyOf(start: Parameters<KeyOf>[0]): Buffer {
     return this.#keyOf(start);
   }
@@ -285,17 +295,17 @@ export class Leader {
     clearTimeout(this.#timer);
     this.#runner = undefined;
     this.#peers.close();
-    // Another one takes over at once, while the clients of this one are still being answered.
+    // Close the links, so that another server takes over at once, while our clients are still being answered.
     if (!isAlone(this.#peers.company)) this.#options.links().end();
   }
 
-  /** Something may have to happen sooner than was planned. */
+  /** Runs the periodic check now, because something may be due sooner than planned. */
   #lookNow(): void {
     clearTimeout(this.#timer);
     if (this.#runner !== undefined) this.#look();
   }
 
-  /** While another server leads and shows itself, the next look can wait. */
+  /** Postpones the next periodic check while another server leads and is heard. */
   #standBy(): void {
     if (this.isLeading) return;
     this.#noteContact();
@@ -333,7 +343,7 @@ export class Leader {
     return this.#peers.areMajority;
   }
 
-  /** What changes of the cluster wait for. */
+  /** Why the cluster's metadata cannot change at present, if that is so. */
   get trouble(): string | undefined {
     return this.elsewhere === undefined ? this.#leadership.trouble : undefined;
   }
@@ -342,7 +352,7 @@ export class Leader {
     if (message.kind === 'usage') return this.roster.reported(link, message);
     if (message.kind === 'register') {
       const machine = this.#options.links().machineOf(link);
-      // It will be refused, and its replica of the metadata log must stay as it is (J13).
+      // A slave that knows a lost epoch will be refused, and its replica of the metadata log must stay as it is (J13).
       const isAhead = isLostEpoch(this.#history?.lost ?? [], message.epoch);
       const registration = isAhead ? { ...message, keeper: undefined } : message;
       this.#leadership.registered(link, { registration, machine }, now());
@@ -386,7 +396,10 @@ export class Leader {
     this.#leadership.commit(changes, then);
   }
 
-  /** What only a leader may say goes when it is sure that it leads. */
+  /**
+   * Sends a message to a slave. A message that only a leader may send waits until a quorum has confirmed the
+   * leadership.
+   */
   tell(link: LinkId, message: ToSlave): void {
     const links = this.#options.links();
     if (message.kind === 'drained') this.#leadership.whenReleased(link, () => links.send(link, message));
@@ -410,7 +423,9 @@ export class Leader {
     if (this.#leadership.mustResign(now())) this.#lookSoon();
   }
 
-  /** Not within a step of the coordinator, and when what that has journaled is on its way. */
+  /**
+   * Runs the periodic check shortly: outside the coordinator's step, and after that step's journal changes were sent.
+   */
   #lookSoon(): void {
     setTimeout(() => this.#lookNow(), RESIGN_MS).unref();
   }
@@ -420,7 +435,7 @@ export class Leader {
     this.#peers.standbys.tellAll(notice);
   }
 
-  /** When a slave was last heard to be busy, here or by the server that leads, or that server has changed. */
+  /** When a slave was last reported busy, to this server or by the leader, or when the leader last changed. */
   get busyAt(): Instant {
     const heardAt = later(this.#runner?.state.busy.at ?? LONG_AGO, this.#peers.standby.busyAt);
     return later(heardAt, this.#leadership.changedAt);
@@ -430,17 +445,20 @@ export class Leader {
     this.#peers.standbys.setUsers(users);
   }
 
-  /** Who has not confirmed that the users or the functions have changed, after some time (S1, L9). */
+  /**
+   * Waits for the standbys to confirm a change of users or functions. Resolves with a text naming those that do not
+   * (S1, L9).
+   */
   usersUnheard(kind: SharedOrder['kind']): Promise<string | undefined> {
     return this.#peers.standbys.usersUnheard(kind);
   }
 
-  /** Slaves register again, here or elsewhere. */
+  /** Stops leading, and closes all links, so that slaves register again, here or elsewhere. */
   #stepAside(): void {
     this.#options.log.warn('another coordination server leads this cluster, or was about to');
     this.#rest();
     this.#options.links().closeAll();
-    // Whoever has taken our place has told us already, and was not believed.
+    // The new leader has sent its state already, which was ignored while this server led.
     this.#peers.standby.showAll();
     this.#showOwnJournal();
   }
@@ -450,7 +468,7 @@ export class Leader {
     this.#peers.standbys.rest();
   }
 
-  /** Returns why not. */
+  /** Forces a quorum (J13). Returns the reason if that is refused. */
   rescue(): string | undefined {
     const refusal = this.#leadership.rescue(now());
     if (refusal !== undefined) return refusal;

@@ -56,7 +56,7 @@ export class Messages {
     };
   }
 
-  /** `view`: that of the server that leads. */
+  /** `view` is the leader's view. */
   follow(view: View): void {
     this.#mesh?.follow(view);
     this.#relay.follow(dialListOf(view));

@@ -1,7 +1,7 @@
 /**
  * Dials a slave that wants to register, at the addresses that clients and other slaves will be told.
  *
- * That it can be reached from here is not enough: a loopback address means another machine to each who dials it. So a
+ * Reaching the slave from here is not enough, because a loopback address means a different machine to each caller. So a
  * slave with a loopback address must have connected over the loopback, and it cannot share a cluster with slaves on
  * other machines. The result is a message for the user, or nothing if all is well.
  */
@@ -20,9 +20,9 @@ const PROBE_MS = 200;
 
 interface Newcomer {
   readonly newcomer: Pick<Registration, 'slave' | 'host' | 'port' | 'peerPort'>;
-  /** The slaves that it must reach, and that must reach it. */
+  /** The slaves that the newcomer must reach, and that must reach it. */
   readonly others: readonly Pick<SlaveRecord, 'id' | 'host'>[];
-  /** The address from which its control link comes; undefined if the link is gone. */
+  /** The address from which the newcomer's control link comes; undefined if the link is gone. */
   readonly from: string | undefined;
 }
 
@@ -90,7 +90,7 @@ export async function hasEnded({ host, peerPort }: SlaveRecord, from: string | u
   const known = await addressesOf(host);
   const own = known.filter((address) => from !== undefined && plainAddress(address) === plainAddress(from));
   const addresses = own.length > 0 || names.troubleOf(host) !== undefined ? own : known;
-  // It need not listen at the address from which it dials.
+  // The slave need not listen at the address from which it dials, so none of its other addresses may be open.
   const others = known.filter((address) => !addresses.includes(address));
   const proofs = await Promise.all([
     ...addresses.map((address) => isGone(address, peerPort, PROBE_MS)),

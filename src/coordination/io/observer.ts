@@ -65,7 +65,7 @@ export class Observer {
     this.#status = new Kept(() => statusOf(runner.state));
   }
 
-  /** All ports are open. */
+  /** To be called when all ports are open. */
   begin(): void {
     this.#isServing = true;
   }
@@ -112,7 +112,7 @@ export class Observer {
     return this.#leader.keeping;
   }
 
-  /** `hasEvents`: whether the reader may see what they say. */
+  /** `hasEvents`: whether the reader is allowed to see events. */
   diagnosis(status: Status, hasEvents: boolean): Diagnosis {
     const events = hasEvents ? eventsSince(this.#runner.state.chronicle, 0) : [];
     return diagnose({ status, events, now: Date.now(), timeOfDay: utcTimeOf });
@@ -129,7 +129,10 @@ export class Observer {
     return this.#probes.whyNot(probe);
   }
 
-  /** Answers `PIAZZA …`, and what only servers say (`forwarded-requests.ts`). `args` begin with that word. `by`: who asks. */
+  /**
+   * Answers `PIAZZA …`, and the requests that only servers send (`forwarded-requests.ts`). `args` include the command
+   * name, and `by` names the sender.
+   */
   admin(args: readonly Buffer[], by: string): Reply | Promise<Reply | undefined> | undefined {
     const first = textOf(args[0]);
     if (first === PROBE) return this.#probes.answer(args.slice(1).map((word) => textOf(word)));
@@ -188,11 +191,11 @@ export class Observer {
     const refusal =
       (await this.#runner.order({ kind: 'move', change }, by)) ?? (await this.#leader.usersUnheard('move'));
     if (refusal !== undefined) return orderErrorOf(refusal);
-    // Without a leader, the question for the stage is answered that nothing was done.
+    // If this server has stopped leading, `#move` would answer CLUSTERDOWN, which wrongly says that nothing was done.
     return this.#leader.isLeading ? this.#move : orderErrorOf(LEADER_STOPS);
   }
 
-  /** Not an order to the coordinator, which has not begun when this is needed. */
+  /** Forces a quorum. This is not an order to the coordinator, which has not begun when it is needed. */
   #rescue(words: readonly string[]): Reply {
     if (words.length !== 1 || words[0]?.toUpperCase() !== admin.yesGone)
       return new Failure(
@@ -251,7 +254,7 @@ function keyspaceOf(slaves: readonly SlaveStatus[]): Keyspace {
   return elsewhere.in({ keys: slaves.reduce((sum, { own }) => sum + own.keys, 0), expiring: 0 });
 }
 
-/** For commands without arguments. */
+/** Answers a subcommand that takes no arguments, or returns an arity error. */
 const alone = (args: readonly Buffer[], answer: () => Buffer): Reply =>
   args.length === 2 ? answer() : wrongArity(`piazza|${textOf(args[1]).toLowerCase()}`);
 

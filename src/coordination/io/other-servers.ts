@@ -5,8 +5,8 @@
  *        ▲                                                            └─ another: it stays, and each says now and then
  *        └────────────── closed, or silent ◄──────────────────────────── that it is there
  *
- * Those in `--coordination` are dialled for ever. Others are met when they connect to us, or when somebody tells of them, and
- * forgotten when they are gone.
+ * The servers in `--coordination` are dialled for ever. Others are *met* when they connect to us, or when another
+ * server names them, and forgotten when they are gone.
  */
 import { isName, names } from '../../common/io/names.ts';
 import { type Address, formatAddress } from '../../common/address.ts';
@@ -33,18 +33,20 @@ import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
 const REDIAL = { firstMs: 100, maxMs: 500 };
 const DIAL_MS_MAX = 2_000;
 
-/** So that no message of clients holds up what keeps the cluster together. */
+/**
+ * Pub/sub messages are dropped on a link with this much unsent data, so that they cannot delay coordination traffic.
+ */
 const PUBLISHED_BYTES_MAX = 4 << 20;
 
-/** More servers than anybody starts. */
+/** A limit on known servers, far above any real deployment. */
 const SERVERS_MAX = 64;
 
 export interface ServerEvents {
   /** How we greet a server at this moment: the first messages on a link. */
   greeting(): readonly FromServer[];
-  /** What shows the others that we are there. */
+  /** The periodic message that shows the others that this server is alive. */
   sign(): FromServer;
-  /** `server`: its address. */
+  /** The server at the address `server` has sent a question to our voter. */
   asked(server: string, question: Question, answer: (answer: Answer) => void): void;
   /** `host`: the address that the link has reached. */
   told(server: string, message: ToServer | ToSlave, host: string): void;
@@ -57,14 +59,14 @@ export interface ServerEvents {
 
 interface Other {
   readonly address: Address;
-  /** Not from our own settings. */
+  /** Whether the server was discovered at run time, rather than listed in our settings. */
   readonly isMet: boolean;
   readonly redial: Redial;
   link?: Link | undefined;
   store?: StoreId | undefined;
-  /** The directory that is believed to have this name. For a while the name may lead to another one. */
+  /** The directory that is believed to be behind this host name. For a while DNS may lead to another one. */
   expected?: StoreId;
-  /** When it last said anything. */
+  /** When the server last sent anything. */
   heardAt: Instant;
 }
 
@@ -80,7 +82,7 @@ interface OtherServersOptions {
   readonly own: StoreId;
   /** All coordination servers that the settings name, this one perhaps among them. */
   readonly servers: readonly Address[];
-  /** The place of this server there, as far as its own addresses tell; -1: it is not among them. */
+  /** This server's index in `servers`, judged by its own addresses; -1 if it is not listed. */
   readonly place: number;
   readonly secret: ClusterSecret | undefined;
   readonly log: Log;
@@ -90,7 +92,7 @@ interface OtherServersOptions {
 export class OtherServers {
   readonly #options: OtherServersOptions;
   readonly #others = new Map<string, Other>();
-  /** By address, with the directory that answered there last. */
+  /** The unreachable servers by address, each with the directory that last answered there. */
   readonly #absent = new Map<string, StoreId | undefined>();
   #begunAt: Instant = FOREVER;
   #place: number;
@@ -115,12 +117,12 @@ export class OtherServers {
     return this.#absent;
   }
 
-  /** The directories of those to which there is a link. */
+  /** The directories of the servers to which there is a link. */
   get stores(): readonly StoreId[] {
     return [...this.#others.values()].flatMap(({ link, store }) => (link && store) ?? []);
   }
 
-  /** The addresses of the same. */
+  /** The addresses of the servers to which there is a link. */
   get reached(): readonly string[] {
     return [...this.#others].flatMap(([name, { link, store }]) => (link && store && name) ?? []);
   }
@@ -145,7 +147,7 @@ export class OtherServers {
     for (const other of [...this.#others.values()]) this.#forget(other);
   }
 
-  /** There is a server at this address. `store`: of which directory. */
+  /** Starts to dial a discovered server, unless its directory `store` is known already. */
   meet(store: StoreId, address: Address): void {
     const isKnown = [...this.#others.values()].some((other) => other.store === store);
     if (!isKnown && store !== this.#options.own && this.#others.size < SERVERS_MAX) this.#add(address, true);
@@ -161,7 +163,7 @@ export class OtherServers {
     for (const { link } of this.#others.values()) link?.send(frame);
   }
 
-  /** Whoever has not taken the earlier ones misses this one, as a slow client would. */
+  /** Sends a pub/sub message to all servers. One with too large a backlog misses it, as a slow client would. */
   publish(words: readonly Buffer[]): void {
     if (this.#others.size === 0) return;
     const frame = encodeControl({ kind: 'published', words: words.map((word) => word.toString('latin1')) });
@@ -169,7 +171,7 @@ export class OtherServers {
       if (link !== undefined && link.waitingBytes < PUBLISHED_BYTES_MAX) link.send(frame);
   }
 
-  /** Does nothing if there is no link to it. */
+  /** Does nothing if there is no link to the server. */
   tell(server: string, message: FromServer): void {
     this.#others.get(server)?.link?.send(encodeControl(message));
   }
@@ -196,7 +198,7 @@ export class OtherServers {
     dialLink({ ...other.address, ...timeouts, secret, handler }).catch(() => this.#dialLater(name, other));
   }
 
-  /** Who was only met connects to us again if it comes back. */
+  /** Dials a listed server again later. A discovered one is forgotten, since it connects to us if it comes back. */
   #dialLater(name: string, other: Other): void {
     if (this.#others.get(name) !== other) return;
     if (other.isMet) this.#forget(other);
@@ -204,7 +206,7 @@ export class OtherServers {
   }
 
   #onOpened(link: Link, name: string, other: Other): LinkHandler {
-    // It may have been forgotten while it was dialled, as when this server stops and closes its store.
+    // The other server may have been forgotten during the dial, as when this server stops and closes its store.
     if (this.#others.get(name) === other) {
       other.link = link;
       other.heardAt = now();
@@ -228,7 +230,7 @@ export class OtherServers {
   #miss(name: string, other: Other): void {
     if (this.#others.get(name) !== other || this.#absent.has(name)) return;
     const { isMet, store } = other;
-    // One that is in the list as well is missed under that name.
+    // A discovered server that is also listed is reported absent only under its listed name.
     const isListed = [...this.#others.values()].some((one) => !one.isMet && one.store === store);
     if (isMet && (isListed || this.#absent.size >= SERVERS_MAX)) return;
     this.#absent.set(name, store);
@@ -270,7 +272,7 @@ export class OtherServers {
   #isMisled(link: Link, other: Other, { store, entry }: Attended): boolean {
     if (store === this.#options.own) return false;
     const claimed = isName(other.address.host) ? this.#listedAs(entry) : undefined;
-    // Servers of earlier releases do not tell their entries, so their directories have to.
+    // Servers of earlier releases do not send their list entry, so they are recognised by their directories.
     const known = claimed ?? [other, ...this.#listed].find(({ expected }) => expected === store);
     if (known === other) link.noteProven();
     if (known === other || (known === undefined && link.notePlausible())) {
@@ -291,7 +293,7 @@ export class OtherServers {
     other.link?.destroy(why);
   }
 
-  /** It keeps refusing, but the log says it once. */
+  /** Logs each reason only once, although the other server refuses every attempt. */
   #onRefused(name: string, { why, mustResign }: ToSlave & { kind: 'refused' }): void {
     if (mustResign === true) this.#options.events.superseded();
     if (why !== this.#refusal)
@@ -304,13 +306,13 @@ export class OtherServers {
     other.store = store;
     this.#missNoMore(formatAddress(other.address), store);
     if (store === this.#options.own) return this.#onSelf(other);
-    // It may have several addresses.
+    // One server may be known under several addresses.
     const isTwice = [...this.#others.values()].some((one) => one !== other && one.store === store);
     if (isTwice && other.isMet) return this.#forget(other);
     for (const { store: known, host, port } of others) this.meet(known, { host, port });
   }
 
-  /** We have called ourselves. */
+  /** Handles a link that has reached this server itself. */
   #onSelf(other: Other): void {
     const name = formatAddress(other.address);
     const place = this.#options.servers.findIndex((address) => formatAddress(address) === name);

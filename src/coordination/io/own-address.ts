@@ -16,11 +16,11 @@ function ownHostsOf({ host }: CoordinationConfig): ReadonlySet<string> {
   return own;
 }
 
-/** The place of this server among all, as far as its own addresses tell; -1: it is not there. */
+/** This server's index in the list of servers, judged by its own addresses; -1 if it is not listed. */
 const placeOf = ({ coordination, peerPort }: CoordinationConfig, own: ReadonlySet<string>): number =>
   coordination.findIndex((server) => server.port === peerPort && own.has(server.host));
 
-/** As the others know it, if they do. */
+/** This server's address: its entry in the list if it has one, since the others know it by that. */
 export const addressOf = (
   { coordination, host, peerPort: port }: CoordinationConfig,
   place: number,

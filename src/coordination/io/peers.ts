@@ -66,13 +66,13 @@ export interface PeersOptions {
   readonly ports: () => ServerPorts;
   readonly usage: () => Usage | undefined;
   readonly declarations: HeardDeclarations;
-  /** They have changed. */
+  /** The users that the servers' configurations declare have changed. */
   readonly declared: (all: Declarations) => void;
-  /** One of them has asked our voter. */
+  /** Another server has sent a question to our voter. */
   readonly asked: () => void;
-  /** One of them is gone. */
+  /** Our link to another server has ended. */
   readonly lost: () => void;
-  /** One of them has answered us, so `gateways` may have changed. */
+  /** Another server has answered us, so `gateways` may have changed. */
   readonly reached: () => void;
   /** `absent` has changed. */
   readonly absences: () => void;
@@ -85,7 +85,10 @@ export interface PeersOptions {
 const NONCE_BYTES = 12;
 
 export class Peers {
-  /** Only other servers hear it, so it proves that a link to the gateway is theirs. */
+  /**
+   * This gateway's name in the pub/sub mesh. Only other servers learn it, so it proves that a link to the gateway is
+   * theirs.
+   */
   readonly meshName: string | undefined;
   readonly #options: PeersOptions;
   readonly standbys: Standbys;
@@ -93,11 +96,11 @@ export class Peers {
   readonly #others: OtherServers;
   /** Why servers that have come here were refused. */
   readonly #strangers = new Set<string>();
-  /** The slaves that run in the process of another server, and its directory. */
+  /** Each slave that runs in the process of another server, with that server's directory. */
   readonly #besides = new Map<SlaveId, StoreId>();
   readonly #histories = new Map<LinkId, EpochHistory>();
   #isLed = false;
-  /** The version of the users by which this server goes. */
+  /** The version of the users that is in force at this server. */
   #users = 0;
 
   constructor(options: PeersOptions) {
@@ -171,7 +174,7 @@ export class Peers {
     return this.#others.company;
   }
 
-  /** The addresses of those that cannot be reached, and by these the slaves in the same processes. */
+  /** The addresses of unreachable servers, and for each address the slave in the same process. */
   get absent(): { readonly addresses: readonly string[]; readonly beside: ReadonlyMap<string, SlaveId> } {
     const { absent } = this.#others;
     const beside = new Map<string, SlaveId>();
@@ -180,7 +183,10 @@ export class Peers {
     return { addresses: [...absent.keys()], beside };
   }
 
-  /** Whether the others that are here have a majority of the votes. After a restart, one of the two links comes later. */
+  /**
+   * Whether the other connected servers have a majority of the votes. A link in either direction counts, since after a
+   * restart one of the two opens later.
+   */
   get areMajority(): boolean {
     const here = new Set([...this.standbys.stores, ...this.#others.stores]);
     return areMajority(this.#options.voter.mark.lists, (voter) => here.has(voter));
@@ -190,7 +196,7 @@ export class Peers {
     return this.#others.listed;
   }
 
-  /** Those of the others that have clients. The host is undefined until we have reached the server. */
+  /** The gateways of the other servers that serve clients. The host is undefined until we have reached the server. */
   get gateways(): readonly (OtherGateway & { readonly host: string | undefined })[] {
     return this.standbys.gateways.map((one) => ({ ...one, host: this.#others.hostOf(one.store) }));
   }
@@ -203,7 +209,7 @@ export class Peers {
     return former && callers.find(({ voter }) => voter?.store === former.store)?.beside;
   }
 
-  /** All ports are open. */
+  /** To be called when all ports are open. */
   begin(): void {
     this.#others.begin();
   }
@@ -236,12 +242,12 @@ export class Peers {
     };
   }
 
-  /** Clients of all others hear it. */
+  /** Sends a pub/sub message to the clients of all other servers. */
   publish(words: readonly Buffer[]): void {
     this.#others.publish(words);
   }
 
-  /** Over a link that another server has opened to us. */
+  /** Handles a message on a link that another server has opened to us. */
   onServer(link: LinkId, message: FromServer): void {
     const leadership = this.#options.leadership();
     if (message.kind === 'attend' && this.#isRefused(link, message)) return;
@@ -263,7 +269,7 @@ export class Peers {
   #onHello(link: LinkId, message: ServerHello): void {
     const leadership = this.#options.leadership();
     const place = this.standbys.placeOf(link);
-    // It is us.
+    // This server has dialled itself.
     if (place === undefined) return;
     if (message.history !== undefined) this.#histories.set(link, message.history);
     const name = message.beside ?? formatAddress(place);
@@ -296,7 +302,10 @@ export class Peers {
     this.#noteDeclarations();
   }
 
-  /** A link that falls silent is closed. Its server is left out, like one that is down. */
+  /**
+   * Asks all reachable servers to reread their users files. One whose link falls silent is left out, as if it were
+   * down.
+   */
   async askToReread(step: 'DIGEST' | 'DECLARE'): Promise<ReadonlyMap<string, Reply | undefined>> {
     const ask = async (server: string) =>
       [server, await this.standby.ask({ server }, rereadForwardedRequestOf(step), 'ACL LOAD')] as const;
@@ -327,7 +336,10 @@ export class Peers {
     return true;
   }
 
-  /** A server of another cluster is in the list, or has us in its own. Neither must follow the other. */
+  /**
+   * The reason to refuse a server that is too old, or of another cluster. Servers of two clusters must not follow each
+   * other.
+   */
   #strangenessOf({ clusterId, program }: ServerHello): string | undefined {
     const { clusterId: clusterIdNow, level, address } = this.#options;
     const ours = clusterIdNow();
@@ -341,8 +353,10 @@ export class Peers {
   }
 
   /**
-   * Neither metadata log may replace the other (J13). A machine whose slave was taken in has no data that needs its own. Who is
-   * ahead does not lead while it is in contact with a forced quorum that has a leader, so its slaves go there, and are stopped.
+   * The reason to refuse a server whose metadata log has diverged from ours through a forced quorum: neither log may
+   * replace the other (J13). A machine whose slave was accepted is exempt, since it has no data that needs its own log.
+   * A server that is ahead does not lead while it reaches a forced quorum with a leader, so its slaves go there, and
+   * are stopped.
    */
   #divergenceOf({ history: theirs, beside, isLed }: ServerHello): string | undefined {
     const { history, isRegistered, leadership } = this.#options;
@@ -356,7 +370,10 @@ export class Peers {
     return `knows changes that a forced quorum has lost: ${LOST_QUORUM}`;
   }
 
-  /** The other server may have been sent the log of a forced quorum since its hello. */
+  /**
+   * Whether we know changes that the other server's forced quorum has lost. It may have received that log since its
+   * hello.
+   */
   #isAheadOf(theirs: EpochHistory | undefined): boolean {
     const ours = theirs && this.#options.history();
     return ours !== undefined && theirs !== undefined && isAheadOfForced(ours, theirs);
@@ -368,7 +385,10 @@ export class Peers {
     return supersedes(ours, theirs);
   }
 
-  /** Our history may have changed since they came: by a forced quorum here, or by a log that we were sent. */
+  /**
+   * Disconnects servers that know changes which our forced quorum has lost. Our history may have changed since they
+   * connected: by a forced quorum here, or by a log that we were sent.
+   */
   refuseDiverged(): void {
     const ours = this.#options.history();
     for (const [link, theirs] of this.#histories)

@@ -24,11 +24,11 @@ import { wordingOf } from '../../status/text/machine-words.ts';
 import { isOneRedis } from '../../status/diagnosis/machines.ts';
 import type { Phrase } from '../../common/text/phrase.ts';
 
-/** Who has not answered by then does not count. Health checks often give up after a second. */
+/** A process that has not answered within this time counts as absent. Health checks often give up after a second. */
 const ANSWERS_MS_MAX = 800;
 const LOOK_MS = 5;
 
-/** For the leader's own wait, and the way there and back. */
+/** How long a standby waits for the leader: the leader's own wait, plus the round trip. */
 const LEADER_MS_MAX = 2 * ANSWERS_MS_MAX;
 
 const DECISIONS = { ready: whyNotReady, safe: whyNotSafe } as const;
@@ -45,7 +45,7 @@ export class Probes {
   readonly #leader: Leader;
   readonly #status: () => Status;
   readonly #last = new Map<Probe, Promise<Verdict>>();
-  /** Those of them that have not begun. */
+  /** The kinds of probe whose entry in `#last` has not begun yet. */
   readonly #waiting = new Set<Probe>();
 
   constructor(runner: CoordinatorRunner, leader: Leader, status: () => Status) {
@@ -71,11 +71,11 @@ export class Probes {
   /** Answers a standby. The words are those after `PROBE`. */
   async answer([probe, asker = '']: readonly string[]): Promise<Reply | undefined> {
     if (probe !== 'ready' && probe !== 'safe') return undefined;
-    const why = await this.#decide(probe, asker as StoreId); // It is only compared.
+    const why = await this.#decide(probe, asker as StoreId); // The id is only compared.
     return why === undefined ? OK : new Failure(`ERR ${why}`);
   }
 
-  /** Why nothing can be said here; undefined while this server leads. */
+  /** Why this server cannot decide a probe; undefined while it leads. */
   get #whyNoLeader(): Verdict {
     const { isLeading, trouble } = this.#leader;
     if (isLeading) return undefined;
@@ -99,7 +99,7 @@ export class Probes {
     const decide = (question?: Asked): Phrase | undefined =>
       this.#whyNoLeader ??
       DECISIONS[probe](this.#runner.state, roster.contacts(this.#runner.state, question), asker);
-    // If it fails even though everybody answers, there is nothing to wait for.
+    // If the probe would fail even if everybody answered, there is nothing to wait for.
     const known = decide();
     if (known !== undefined) return known;
     const question = roster.askAll();

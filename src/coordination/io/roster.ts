@@ -21,7 +21,9 @@ import type { LinkId, State } from '../state.ts';
 import type { ControlLinks } from './control-links.ts';
 import type { ListedServer } from './other-servers.ts';
 
-/** More servers than anybody starts. Beyond that, the one that connected first is forgotten. */
+/**
+ * The maximum number of remembered servers, far above any real deployment. Beyond it, the oldest entry is forgotten.
+ */
 const REMEMBERED_MAX = 64;
 
 export type Asked = Question & { readonly kind: 'sure' };
@@ -37,7 +39,7 @@ interface RosterOptions {
   readonly leadership: Leadership;
   readonly links: () => ControlLinks;
   readonly listed: () => readonly ListedServer[];
-  /** Of this process. */
+  /** This process's resource usage. */
   readonly usage: () => Usage | undefined;
 }
 
@@ -80,7 +82,7 @@ export class Roster {
   }
 
   answered(link: LinkId, answer: Answer): void {
-    // The number 0 only shows a server without a vote who leads.
+    // A question with the number 0 only tells a non-voting server who leads, so its answer is ignored.
     if (answer.kind === 'is-sure' && answer.number > 0) this.#answers.set(link, answer);
   }
 
@@ -93,7 +95,7 @@ export class Roster {
     this.#answers.delete(link);
   }
 
-  /** Only while this server leads. */
+  /** Sends the leadership check (J8) to everybody who is connected. Call this only while this server leads. */
   askAll(): Asked {
     const { leadership, links } = this.#options;
     leadership.surely(() => undefined);
@@ -120,7 +122,7 @@ export class Roster {
   #self(question: Asked | undefined): ServerContact {
     const { own, beside, zone, leadership } = this.#options;
     const address = this.#options.address();
-    // A probe looks every few milliseconds, and does not need it.
+    // A probe polls every few milliseconds, and does not need the usage.
     const usage = question === undefined ? this.#options.usage() : undefined;
     return {
       usage: usage && { ...usage, clockOffsetMs: 0 },
@@ -136,7 +138,7 @@ export class Roster {
     };
   }
 
-  /** The servers that are connected, by their names in the list if they have one, and those of the list that do not. */
+  /** The connected servers, under their listed names if they have one, followed by the listed servers that are down. */
   #others(view: View, question: Asked | undefined): readonly ServerContact[] {
     const missing = new Set(this.#options.listed());
     // A server may have called twice, by our name and by our address, and may close either link.
@@ -163,7 +165,10 @@ export class Roster {
     return { address: formatAddress(address), state: 'down', host, beside, zone: seen?.zone, ...ABSENT };
   }
 
-  /** Of a server that has not connected since this one started. In the list of a piazza-server, it is one, too. */
+  /**
+   * Guesses the host and slave of a server that has not connected since our start. A piazza-server's peers are
+   * piazza-servers.
+   */
   #guessed(address: Address, { slaves }: View): Pick<Seen, 'host' | 'beside'> {
     const { host, port } = address;
     if (this.#options.beside === undefined) return { host: this.#hostNamed(host), beside: undefined };

@@ -115,7 +115,7 @@ export class Sentinels {
     return (kind === 'port' ? gatewaySentinelTopologyOf : sentinelTopologyOf)(knowledge, this.#situation);
   }
 
-  /** The only server names its own gateway before it leads, too: commands wait there. */
+  /** The leader's gateway. A single server names its own even before it leads, since commands wait there. */
   #leadingGateway(): Address | undefined {
     const { config, leader, isBeside, gateway } = this.#options;
     const { heardLeader } = leader;

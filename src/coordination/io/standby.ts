@@ -1,7 +1,7 @@
 /**
  * What a standby knows from the leader, and asks it for its clients.
  *
- * Several may say that they lead, because one was replaced and has not heard of it. The highest term counts.
+ * Several servers may claim to lead, because one was replaced and has not heard of it. The highest term counts.
  */
 import type { Partition } from '../../common/ids.ts';
 import { now } from '../../common/io/clock.ts';
@@ -15,14 +15,14 @@ import type { UsersRecord } from '../journal.ts';
 import type { InfoSection } from '../../redis/session/info/info.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 
-/** Clients wait for their answers, so there are no more than these. */
+/** The maximum number of forwarded requests that wait for an answer. */
 const FORWARDED_REQUESTS_MAX = 1_000;
 
 export const LOST = new Failure(`ERR ${LEADER_GONE}: try again soon`);
 
 /** A server that leads, as far as we know. */
 export interface Leading extends ServerPorts {
-  /** Our link to it. */
+  /** The name of our link to the leader. */
   readonly server: string;
   readonly host: string;
   readonly term: number;
@@ -33,7 +33,7 @@ export interface Leading extends ServerPorts {
 }
 
 export interface StandbyEvents {
-  /** Something of it has changed. */
+  /** Called when the leader, or the state that it has sent, has changed. */
   follows(leader: Leading): void;
   users(users: UsersRecord): void;
   tell(server: string, message: FromServer): void;
@@ -54,7 +54,7 @@ export class Standby {
   busyAt = LONG_AGO;
   readonly #events: StandbyEvents;
   readonly #leaders = new Map<string, Leading>();
-  /** As each server has told them. They come before the view. */
+  /** The users that each server has sent. They arrive before the view. */
   readonly #users = new Map<string, UsersRecord>();
   readonly #forwardedRequests = new Map<number, ForwardedRequest>();
   #lastForwardedRequest = 0;
@@ -94,13 +94,13 @@ export class Standby {
     this.showAll();
   }
 
-  /** Whoever does not lead any more, or is gone, answers no questions. */
+  /** Fails the pending requests to servers that no longer lead or are gone, since no answer will come. */
   #giveUp(isMeant: (server: string) => boolean): void {
     for (const [number, { server }] of this.#forwardedRequests)
       if (isMeant(server)) this.#finish({ number, reply: undefined }, LOST);
   }
 
-  /** Tells all that is known from the leader, if there is one. */
+  /** Raises the events for all that is known from the leader, if there is one. */
   showAll(): void {
     const { leader } = this;
     if (leader === undefined) return;
@@ -109,7 +109,7 @@ export class Standby {
     this.#events.follows(leader);
   }
 
-  /** Our link to it has ended. */
+  /** Our link to `server` has ended. */
   lost(server: string): void {
     const wasLeader = this.leader?.server === server;
     this.#leaders.delete(server);
@@ -118,7 +118,7 @@ export class Standby {
     if (wasLeader) this.showAll();
   }
 
-  /** Lets the leader do what a client wants. Undefined: there is no such command. */
+  /** Forwards a client's request to the leader. Resolves with undefined if the leader knows no such command. */
   async ask(
     { server }: Pick<Leading, 'server'>,
     words: readonly Buffer[],

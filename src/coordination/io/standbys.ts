@@ -25,7 +25,7 @@ import { usersMessageOf, type UsersRecord } from '../journal.ts';
 import { type SharedOrder, unconfirmedText } from '../membership/order.ts';
 import type { LinkId } from '../state.ts';
 
-/** What is the same for everybody. */
+/** The leader's state that all standbys are sent. */
 export interface Court {
   readonly term: number;
   readonly view: View;
@@ -41,25 +41,25 @@ export interface StandbysOptions {
   readonly send: (link: LinkId, message: ToServer | ToSlave) => void;
   /** The address from which a link comes. */
   readonly hostOf: (link: LinkId) => string;
-  /** The address here to which it is connected. */
+  /** The local address of a link. */
   readonly ownHostOf: (link: LinkId) => string | undefined;
   /** What INFO says of the cluster. */
   readonly info: () => readonly InfoSection[];
-  /** A client of another server has published this. */
+  /** Called with a pub/sub message that a client of another server has published. */
   readonly published: (words: readonly Buffer[]) => void;
-  /** Does what a client of another server wants. Undefined: there is no such command. Does not reject. */
+  /** Runs a request that a standby has forwarded. Resolves with undefined for an unknown command. Does not reject. */
   readonly forwardedRequest: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
 }
 
-/** The gateway of another server, and the directory of that. */
+/** The gateway of another server, and that server's directory. */
 export type OtherGateway = Pick<ServerHello, 'port' | 'meshName'> & { readonly store: StoreId };
 
 interface AttachedStandby {
-  /** Undefined if it has no clients. */
+  /** Undefined if the standby's gateway serves no clients, as in `piazza-server`. */
   readonly gateway: OtherGateway | undefined;
   readonly place: ServerPlace;
   readonly front: ServerFront;
-  /** The version of the users by which it goes. */
+  /** The version of the users that is in force at the standby. */
   users: number;
 }
 
@@ -72,13 +72,13 @@ const bytesOf = (words: readonly string[]): readonly Buffer[] =>
   words.map((word) => Buffer.from(word, 'latin1'));
 
 export class Standbys {
-  /** The address at which the first of them has reached this server. */
+  /** The address at which the first standby has reached this server. */
   reachedAt: string | undefined;
   readonly #options: StandbysOptions;
   readonly #known = new Map<LinkId, AttachedStandby>();
-  /** Called whenever one has confirmed a version. */
+  /** Callbacks that wait for a standby to confirm a version of the users. */
   readonly #heard: (() => void)[] = [];
-  /** Undefined while it does not lead. */
+  /** Undefined while this server does not lead. */
   #court: Court | undefined;
 
   constructor(options: StandbysOptions) {
@@ -93,7 +93,7 @@ export class Standbys {
     return [...this.#known.values()].map(({ place }) => place.store);
   }
 
-  /** Where clients find the others. */
+  /** Where clients find the other servers. */
   get fronts(): readonly ServerFront[] {
     return [...this.#known.values()].map(({ front }) => front);
   }
@@ -173,7 +173,10 @@ export class Standbys {
     this.#tell([...this.#known.keys()], message);
   }
 
-  /** Resolves when all go by the newest users, or with the names of the others after a while. */
+  /**
+   * Resolves when all standbys have confirmed the newest users, or after a timeout with a text naming those that have
+   * not.
+   */
   async usersUnheard(kind: SharedOrder['kind']): Promise<string | undefined> {
     const { version = 0 } = this.#court?.users ?? {};
     const silent = (): readonly ServerPlace[] =>

@@ -52,16 +52,20 @@ export class StartJournals {
   readonly declarations: HeardDeclarations;
   readonly #options: Options;
   #mark: string;
-  /** Of the options that count. */
+  /** The mark (hash) of the options that have already been applied to the cluster. */
   #counted: string | undefined;
-  /** Undefined: the options were edited, and an earlier version has not kept what they were. */
+  /**
+   * The `maxmemory` options as last applied. Undefined if they were edited, and an earlier version did not store them.
+   */
   #settled: SettledOptions | undefined;
   #writing: SettledOptions | undefined;
-  /** Until it has counted, or a later change has replaced it. */
+  /**
+   * A pending edit of the `maxmemory` options, kept until a leader has applied it or a later change has replaced it.
+   */
   #edit: MaxmemoryEdit | undefined;
-  /** What was in force when this start first heard a leader. */
+  /** The `maxmemory` that was in force when this start first heard a leader. */
   #first: Maxmemory | undefined;
-  /** From an operator's `force-quorum` until this server leads. */
+  /** True from an operator's `force-quorum` until this server leads. */
   #isForced = false;
 
   constructor(options: Options, name: string) {
@@ -75,7 +79,7 @@ export class StartJournals {
     this.declarations = new HeardDeclarations(server, declaredUsersOf(config), config.coordination.length);
     const maxmemory = maxmemoryOf(config);
     this.#mark = this.#markWith(maxmemory);
-    // Another server may lead, so a directory that is new has nothing to change.
+    // A server with a new directory may be joining a running cluster, so its options do not count as a change.
     const isStandingBy = config.coordination.length > 1 && clusterIn(options.directory.store) === undefined;
     this.#counted = own.options ?? (isStandingBy ? this.#mark : undefined);
     // A crash may have cut a CONFIG REWRITE short after it has replaced the file.
@@ -86,7 +90,7 @@ export class StartJournals {
     void this.#keep();
   }
 
-  /** What our own directory knows. */
+  /** The journal in our own directory. */
   stored(): Journal | undefined {
     const { directory, config } = this.#options;
     return journalIn(directory.store, resolve(config.dir));
@@ -104,7 +108,10 @@ export class StartJournals {
     });
   }
 
-  /** The users by which this server goes until somebody leads. Undefined: it has no password, but the others may. */
+  /**
+   * The users in force here until somebody leads. Undefined for a new server without a password, since the others may
+   * have one.
+   */
   firstUsers(journal: Journal): Users | undefined {
     const { config, directory } = this.#options;
     const before = declaredIn(journal);
@@ -114,7 +121,7 @@ export class StartJournals {
     return isNewcomer && config.secretFile !== undefined && isOpen(all) ? undefined : all;
   }
 
-  /** With the users that the servers which are here declare, so that nobody is served by others first. */
+  /** Merges in the users that the connected servers declare, so that no client is served under outdated users first. */
   withUsers(found: StartJournal): StartJournal {
     const journal = this.#isForced ? this.#withGone(found) : found;
     const before = declaredIn(journal);
@@ -149,8 +156,9 @@ export class StartJournals {
   }
 
   /**
-   * Another server leads, and has told its record. `order` resolves with whether that server has taken the edit. If not, as
-   * when it dies or is of an earlier version, the next record is the next try.
+   * Passes a pending `maxmemory` edit to another server that leads, and has just sent `record`. `order` resolves with
+   * whether the leader has accepted the edit. If not, as when it dies or is of an earlier version, the next record
+   * causes a retry.
    */
   async handOver(record: UsersRecord, order: (edit: MaxmemoryEdit) => Promise<boolean>): Promise<void> {
     this.#first ??= record.maxmemory ?? NO_MAXMEMORY;

@@ -1,14 +1,14 @@
-/** Warns once when changes of the cluster have waited for others for a while. */
+/** Warns once when changes of the cluster have waited for missing servers or slaves for a while. */
 import { now } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
 import { after, type Instant } from '../../common/time.ts';
 
-/** Slaves that are just starting are no trouble. */
+/** The delay before the warning, which gives slaves time to start. */
 const TROUBLE_MS = 3_000;
 
 export class TroubleWarning {
   readonly #log: Log;
-  /** Undefined: there is no trouble. */
+  /** When the trouble began; undefined if there is none. */
   #since: Instant | undefined;
   #isTold = false;
 

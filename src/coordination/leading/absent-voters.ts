@@ -1,6 +1,6 @@
 /**
- * Which unreachable voters keep their vote: those of coordination servers, while fewer are here than the list
- * names (J15).
+ * Decides which unreachable voters keep their vote: coordination servers do, while fewer of them are connected than the
+ * list of servers names (J15).
  *
  * The journal names directories, and not what runs in them. So a server remembers who has left it. Of a voter that was
  * away when it started it knows nothing, and takes it for a coordination server unless all missing ones are accounted for.
@@ -11,7 +11,7 @@ import { type Caller, isServer } from './callers.ts';
 import type { Candidate } from './voter-choice.ts';
 
 export interface Presence {
-  /** Who has votes. */
+  /** The current lists of voters. */
   readonly lists: readonly List[];
   /** The directories that could keep the journal now, our own among them. */
   readonly candidates: readonly Candidate[];
@@ -22,7 +22,7 @@ export interface Presence {
 }
 
 export class AbsentVoters {
-  /** As each last called. Only those with a vote, so there are few. */
+  /** Disconnected voters, as they last described themselves. Only those with a vote are kept, so there are few. */
   readonly #left = new Map<StoreId, Caller>();
 
   /** The link of a caller has ended. */

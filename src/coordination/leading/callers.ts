@@ -6,22 +6,22 @@ import type { Instant } from '../../common/time.ts';
 import type { LinkId } from '../state.ts';
 
 export interface Caller {
-  /** For people. */
+  /** The name in messages for operators. */
   readonly name: string;
   readonly clusterId: string | undefined;
-  /** Undefined: a slave without a disk, or of an earlier version. */
+  /** Undefined for a slave without a disk, or of an earlier version. */
   readonly voter: VoterClaim | undefined;
-  /** Where it runs. */
+  /** The machine on which the caller runs. */
   readonly machine: string;
   readonly zone?: string | undefined;
-  /** Of a slave, whether the cluster takes it or not. Undefined: this is another coordination server. */
+  /** A slave's registration, whether it is accepted or not. Undefined for a coordination server. */
   readonly registration: Registration | undefined;
-  /** Of a coordination server: the slave that runs in the same process, if there is one. */
+  /** The slave that runs in the same process as this coordination server, if there is one. */
   readonly beside?: SlaveId | undefined;
-  /** What it runs. Undefined: a slave of an earlier version. */
+  /** The caller's program version. Undefined for a slave of an earlier version. */
   readonly program: Program | undefined;
   readonly since: Instant;
-  /** It hears a leader, so it would support nobody else (J9). A slave that calls here hears none. */
+  /** Whether the caller hears a leader, and so would support nobody else (J9). A slave that calls here hears none. */
   isLed: boolean;
 }
 
@@ -69,7 +69,7 @@ export class Callers {
     return this.all.some(([, one]) => one.voter?.store === voter && one.isLed);
   }
 
-  /** The cluster to which most belong. */
+  /** The cluster to which most callers belong. */
   get commonest(): string | undefined {
     const counts = new Map<string, number>();
     for (const { clusterId } of this.#known.values())
@@ -78,8 +78,8 @@ export class Callers {
   }
 
   /**
-   * Those of this cluster. Whoever has lost his data says no more to which one he belongs, but may have kept his copy of the
-   * journal. `lists`: of voters that we know.
+   * The callers that belong to `cluster`. A slave that has lost its data names no cluster, but may have kept its copy
+   * of the journal, so it can count, too. `lists`: the lists of voters that we know.
    */
   of(cluster: string | undefined, lists: readonly List[]): readonly Called[] {
     const named = votersOf([

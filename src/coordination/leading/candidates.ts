@@ -12,9 +12,12 @@ interface Reign {
   readonly own: StoreId;
   readonly zone: string | undefined;
   readonly term: number;
-  /** Who has votes. */
+  /** The current lists of voters. */
   readonly lists: readonly List[];
-  /** Slaves in the process of one of several coordination servers: a vote of theirs would be its second one. */
+  /**
+   * Slaves that share a process with one of several coordination servers. They get no vote, or the process would have
+   * two.
+   */
   readonly beside: ReadonlySet<SlaveId | undefined>;
 }
 
@@ -34,7 +37,7 @@ function candidateOf(
   { slaves, clusterId: ours }: View,
   { term, lists, beside }: Reign,
 ): Candidate | undefined {
-  // One with a later term would refuse everything that we write.
+  // A voter with a later term would refuse everything that we write.
   if (voter === undefined || voter.mark.term > term) return undefined;
   const candidate = { voter: voter.store, machine, zone, isServer: false };
   if (registration === undefined)
@@ -42,9 +45,9 @@ function candidateOf(
       ? { ...candidate, isServer: true, isLeaving: false }
       : undefined;
   const record = slaves.get(registration.slave);
-  // It has left the cluster already.
+  // The slave has left the cluster already, but still has its vote.
   if (record === undefined && votersOf(lists).has(voter.store)) return { ...candidate, isLeaving: true };
-  // Whoever was refused is no candidate, even if he names a slave that is here.
+  // A refused caller is no candidate, even if it uses the id of a listed slave.
   if (record?.store !== registration.store || record.stage === 'dead') return undefined;
   return { ...candidate, isLeaving: record.stage === 'draining' || beside.has(record.id) };
 }

@@ -1,10 +1,12 @@
 /** Where this server stands in the list of all coordination servers. */
 export interface Company {
-  /** 0: the first one, which alone begins a new cluster. One that is not in the list comes behind the last. */
+  /**
+   * This server's index. Only the server at 0 founds a new cluster. A server that is not listed comes after the last.
+   */
   readonly place: number;
-  /** How many the list names. */
+  /** The number of servers in the list. */
   readonly servers: number;
-  /** The name of our link to the first one. */
+  /** The name of our link to the first server. */
   readonly first?: string;
 }
 

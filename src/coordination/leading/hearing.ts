@@ -8,18 +8,20 @@
  */
 import { after, FOREVER, type Instant, LONG_AGO, NEVER } from '../../common/time.ts';
 
-/** Each server waits so much longer than the one before it in the list. */
+/** Each server waits this much longer than the one before it in the list. */
 const TURN_MS = 150;
 
-/** Everything that has arrived is heard by then, also after this server has stood still. */
+/** The minimum wait: enough to read all that has arrived, even after this server was paused. */
 const LEAST_MS = 30;
 
 const CANDIDATE_MS = 500;
 
-/** Makes another chance of the same one for each term. Otherwise two that have split the votes would do so for ever. */
+/**
+ * Derives a different random delay for each term. Otherwise two servers that have split the vote would do so for ever.
+ */
 const SCATTER = 89;
 
-/** From the second term without a leader on, doubling. */
+/** The backoff begins with the second term without a leader, and doubles with each further one. */
 const BACKOFF = { firstMs: 500, maxMs: 2_000 };
 
 export interface LastCandidacy {
@@ -28,9 +30,9 @@ export interface LastCandidacy {
 }
 
 interface Places {
-  /** Of this server among all. */
+  /** This server's index in the list of servers. */
   readonly place: number;
-  /** The first in the list. */
+  /** The name of the first server in the list. */
   readonly first?: string;
 }
 
@@ -39,7 +41,7 @@ export class Hearing {
   changedAt = LONG_AGO;
   #heard: { readonly server: string; readonly until: Instant; readonly isLeader: boolean } | undefined;
   #freeSince: Instant;
-  /** The server that was heard last. If it has the first turn, nobody waits for that. */
+  /** The server that was heard last, and is gone. If it is first in the list, the others do not wait for its turn. */
   #gone: string | undefined;
   #term: number | undefined;
   /** How many terms have begun since there was a leader. */
@@ -47,7 +49,10 @@ export class Hearing {
   readonly #chance: number;
   readonly #slackMs: () => number;
 
-  /** `chance`: below 1. Two servers may have the same place. `slackMs`: by how much each wait is longer at present (U9). */
+  /**
+   * `chance`: a random number below 1, which separates servers with the same place in the list. `slackMs`: by how much
+   * each wait is longer at present (U9).
+   */
   constructor(startedAt: Instant, chance: number, slackMs = (): number => 0) {
     this.#slackMs = slackMs;
     this.#freeSince = startedAt;
@@ -91,25 +96,28 @@ export class Hearing {
     this.#freeSince = now;
   }
 
-  /** Whom we hear, or have supported. */
+  /** The leader that we hear, or the candidate that we have supported. */
   whom(now: Instant): string | undefined {
-    // From now on, not from when it fell silent: whoever stood still has not read yet what came meanwhile.
+    // Count the wait from now, not from when the silence began: a paused server has not yet read what arrived
+    // meanwhile.
     if (this.#heard !== undefined && now >= this.quietUntil) this.lost(this.#heard.server, now);
     return this.#heard?.server;
   }
 
-  /** Until when there is nothing to do if nothing happens. */
+  /** When the server that we hear times out, unless it is heard again. */
   get quietUntil(): Instant {
     return this.#heard === undefined ? NEVER : after(this.#heard.until, this.#slackMs() + this.backoffMs);
   }
 
-  /** Who leads. */
+  /** The leader that we hear, if any. */
   leader(now: Instant): string | undefined {
     const server = this.whom(now);
     return this.#heard?.isLeader === true ? server : undefined;
   }
 
-  /** When this server may stand, if it hears nobody until then. `last`: its own candidacy that has not succeeded. */
+  /**
+   * When this server may become a candidate, if it hears nobody until then. `last`: its last, unsuccessful candidacy.
+   */
   standsAt(now: Instant, { place, first }: Places, last?: LastCandidacy): Instant {
     if (this.whom(now) !== undefined) return FOREVER;
     const turnMs = TURN_MS + this.backoffMs + (last === undefined ? 0 : this.#slackMs());

@@ -39,13 +39,13 @@ export function keepingOf(
 interface Company {
   readonly lists: readonly List[];
   readonly isHere: (voter: StoreId) => boolean;
-  /** Slaves of a cluster that are here. */
+  /** The connected slaves that belong to a cluster. */
   readonly members: readonly SlaveId[];
   /** How many coordination servers there are, and how many of them are here. */
   readonly servers: { readonly all: number; readonly here: number };
 }
 
-/** What a cluster without a leader waits for; undefined: it is about to have one. */
+/** What a cluster without a leader waits for. Undefined if nothing prevents an election. */
 export function troubleOf({ lists, isHere, members, servers }: Company): string | undefined {
   if (lists.length === 0 && members.length > 0)
     return `our directory has no metadata log, and none of ${members.join(', ')} has that of their cluster: start its other slaves`;

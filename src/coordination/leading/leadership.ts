@@ -31,13 +31,19 @@ import { type LeadingCallbacks, Leading } from './leading.ts';
 import { Resigning } from './resigning.ts';
 import { type Company, isAlone } from './company.ts';
 
-/** A slave that is running finds a server within that time (`slave/io/control-link.ts`). */
+/**
+ * The wait before a new cluster is founded. A running slave finds a server within this time
+ * (`slave/io/control-link.ts`).
+ */
 const FOUNDING_MS = 1_000;
 
-/** While slaves of a cluster come, no new one begins. */
+/** No new cluster is founded for this long after a member of an existing one was seen. */
 const BOOTSTRAP_DELAY_MS = 60_000;
 
-/** What a leader says without a change of the journal. Before that, it must be sure that nobody else leads (J8). */
+/**
+ * The statements that a leader makes without a change of the journal. It must first be sure that nobody else leads
+ * (J8).
+ */
 export const needsQuorumCheck = (message: ToSlave): boolean =>
   message.kind === 'confirmed' ||
   message.kind === 'drained' ||
@@ -49,32 +55,39 @@ interface Parting {
   readonly then: () => void;
 }
 
-/** Before a cluster says otherwise. */
+/** The failure timeout until the cluster's settings are known. */
 const FAILURE_TIMEOUT_MS = 1_000;
 
-/** A leader that no majority has answered for so many failure timeouts steps aside (J10). */
+/** A leader that no majority has answered for this many failure timeouts steps down (J10). */
 const UNHEARD_TIMEOUTS = 2;
 
 /** How often to look for the journal, and whether other directories should keep it. */
 const LOOK_EVERY_MS = 400;
 
-/** The same while voters come, go or are silent: until the new ones are there, the journal stands fewer deaths. */
+/** The shorter interval while voters come, go or are silent, since the journal then survives fewer failures. */
 const LOOK_SOON_MS = 200;
 
 /**
- * While nobody leads, slaves go from server to server, and those that keep the journal must meet at one. So they wait for
- * longest at the one with the lowest store id, shortly at others without a journal, and elsewhere each for another time.
+ * While nobody leads, slaves go from server to server, and those that are voters must meet at one. So they wait longest
+ * at the server with the lowest store id. At other servers the wait is cut by `SHORTER_MS` if the server has no
+ * journal, and otherwise by a share of `SPREAD_MS` that differs for each slave.
  */
 const SHORTER_MS = 3_000;
 const SPREAD_MS = 2_000;
 
-/** Links with numbers that are close together get shares that are not. */
+/** The golden ratio spreads consecutive link numbers evenly between 0 and 1. */
 const GOLDEN = 0.618_034;
 
-/** A leader shows itself whenever it looks. So servers wait for longer than that, however short the failure timeout of the slaves is. */
+/**
+ * A leader is heard every `LOOK_EVERY_MS`. Servers must wait longer than that, however short the slaves' failure
+ * timeout is.
+ */
 const FAILURE_TIMEOUT_MS_MIN = 2.5 * LOOK_EVERY_MS;
 
-/** For so long a server without a journal lets one lead that has come with it, and perhaps with new options (J14). */
+/**
+ * For this long, a server without a journal defers to one that has just connected with it, and perhaps with new options
+ * (J14).
+ */
 const DEFERENCE_MS = 3_000;
 
 export interface LeadershipOptions {
@@ -86,7 +99,7 @@ export interface LeadershipOptions {
   /** How many directories are to keep the journal. */
   readonly most: number;
   readonly startedAt: Instant;
-  /** Whether its directory has held a journal that was damaged. Then it never begins a cluster (I15). */
+  /** Whether our directory has held a journal that was damaged. If so, this server never founds a cluster (I15). */
   readonly hasLostJournal?: boolean;
   readonly company: () => Company;
   /** The slave that runs in the same process, if there is one. */
@@ -94,7 +107,7 @@ export interface LeadershipOptions {
   readonly zone?: string | undefined;
   /** Where others find this server. */
   readonly address: string;
-  /** Below 1, for servers that would otherwise stand at the same time. */
+  /** A random number below 1, which separates servers that would otherwise campaign at the same time. */
   readonly chance: number;
   /** How much longer than usual answers may take, because this machine is starved (U9). */
   readonly slackMs?: () => number;
@@ -114,9 +127,9 @@ export class Leadership {
   readonly #absent = new AbsentVoters();
   readonly #hearing: Hearing;
   readonly #resigning: Resigning;
-  /** What the other servers were told. */
+  /** Whether this server hears a leader, as the other servers were last told. */
   #isLed = false;
-  /** While it leads under this term: when a majority was asked that has answered. */
+  /** The term of this server's leadership, and when it sent the last question that a majority has answered. */
   #heard: { readonly term: number; readonly at: Instant };
   #isLooking = false;
   #view: View | undefined;
@@ -124,7 +137,7 @@ export class Leadership {
   #greeted: ReadonlyMap<StoreId, LinkId> = new Map();
   /** When a new cluster begins if nobody knows a journal. */
   #foundsAt: Instant;
-  /** Slaves that have handed over everything. */
+  /** Drained slaves that wait to be released as voters. */
   #partings: readonly Parting[] = [];
 
   constructor(options: LeadershipOptions) {
@@ -155,7 +168,7 @@ export class Leadership {
     return this.#hearing.changedAt;
   }
 
-  /** Returns how soon to look again, in milliseconds. */
+  /** The periodic check of the election and the voters. Returns how soon to call it again, in milliseconds. */
   look(now: Instant): number {
     this.#isLooking = true;
     this.#awaitCluster(now);
@@ -173,7 +186,7 @@ export class Leadership {
     return due > 0 ? Math.min(LOOK_EVERY_MS, due) : LOOK_EVERY_MS;
   }
 
-  /** Stands if it may, or goes on with a change of voters. */
+  /** Campaigns if this server may, or goes on with a change of voters. */
   #go(now: Instant): void {
     const mayStand = (): boolean => now >= this.#standsAt(now) && !this.#defers(now);
     if (this.#isLooking && (this.#leading.isLeading || mayStand())) this.#leading.tick(now);
@@ -185,14 +198,14 @@ export class Leadership {
     this.#options.callbacks.hears(isLed);
   }
 
-  /** There are no others: nobody else can lead, so there is nobody to wait for. */
+  /** When this server may campaign. A single server may at once, since nobody else can lead. */
   #standsAt(now: Instant): Instant {
     if (!this.#hasOthers && !this.#resigning.isAbstaining(now)) return now;
     const turn = this.#hearing.standsAt(now, this.#options.company(), this.#leading.lastCandidacy);
     return after(turn, this.#resigning.delayMs(this.#otherBesides, now));
   }
 
-  /** Whether it leads on a sick machine, and will give way at its next look (U6). */
+  /** Whether this server leads on a sick machine, and will resign at its next `look` (U6). */
   mustResign(now: Instant): boolean {
     const others = new Set(this.#callers.servers.map(([, { voter }]) => voter?.store));
     const isDispensable = 2 * others.size > this.#options.company().servers;
@@ -207,7 +220,7 @@ export class Leadership {
     this.#resigning.noteDeaf(now);
   }
 
-  /** It also leaves the next election to others. */
+  /** Steps down, and leaves the next election to the other servers. */
   resign(now: Instant): void {
     this.#resigning.resigned(now);
     this.#hearing.freed(now);
@@ -231,7 +244,10 @@ export class Leadership {
     return this.#options.hasLostJournal !== true && place === 0 && (1 + ignorant.length) * 2 > servers;
   }
 
-  /** Slaves of a cluster wait here, and nothing else says that there is one. The first server must not begin another. */
+  /**
+   * Whether slaves of a cluster wait here, while we have no journal to show for it. The first server must not found
+   * another.
+   */
   get #hidesCluster(): boolean {
     return !this.#options.own.mark.isWhole && this.#callers.members.length > 0;
   }
@@ -240,12 +256,12 @@ export class Leadership {
     return Math.max(FAILURE_TIMEOUT_MS_MIN, this.#view?.settings.windowMs ?? FAILURE_TIMEOUT_MS);
   }
 
-  /** Whether it leads and is heard, or hears another leader. */
+  /** Whether this server leads and is heard, or hears another leader. */
   #hearsAny(now: Instant): boolean {
     return this.isHeard(now) || this.#hearing.whom(now) !== undefined;
   }
 
-  /** Whether it leads, and a majority has answered within the last failure timeout. */
+  /** Whether this server leads, and a majority has answered within the last failure timeout. */
   isHeard(now: Instant): boolean {
     const { isLeading, term } = this.#leading;
     const { term: known, at } = this.#heard;
@@ -256,7 +272,7 @@ export class Leadership {
     return after(askedAt, timeouts * (this.#failureTimeoutMs + (this.#options.slackMs?.() ?? 0)));
   }
 
-  /** Shows all others that it leads, and makes sure that a majority hears that. */
+  /** Shows all others that this server leads, and steps down unless a majority answers. */
   #askAround(now: Instant): void {
     if (!this.#hasOthers) return;
     const { term, lists } = this.#leading;
@@ -275,8 +291,9 @@ export class Leadership {
   }
 
   /**
-   * Slaves or servers of a cluster are here. The others may take a while to come, and all hang up now and then meanwhile. Those
-   * that are at another server come here soon, and so does a leader.
+   * Postpones founding a new cluster. The delay is long if members of a cluster are connected: the rest may take a
+   * while, and all disconnect now and then meanwhile. It is short for slaves at another server, or a leader, which come
+   * here soon.
    */
   #awaitCluster(now: Instant): void {
     const { members, servers } = this.#callers;
@@ -286,12 +303,12 @@ export class Leadership {
     if (ms > 0 && after(now, ms) > this.#foundsAt) this.#foundsAt = after(now, ms);
   }
 
-  /** For people, if there are other servers. */
+  /** This server's name for operators, if there are other servers. */
   get name(): string | undefined {
     return this.#hasOthers ? serverName(this.#options.address) : undefined;
   }
 
-  /** For people. */
+  /** The state of the metadata quorum, for the status. */
   get keeping(): Keeping {
     const { own } = this.#options;
     const ownName = this.name ?? serverName();
@@ -307,7 +324,7 @@ export class Leadership {
     return this.#leading.isLeading ? undefined : this.#hearing.leader(now);
   }
 
-  /** What changes of the cluster wait for. */
+  /** Why the cluster's metadata cannot change at present, if that is so. */
   get trouble(): string | undefined {
     if (this.#leading.isSettled) return undefined;
     const { place, servers } = this.#options.company();
@@ -319,7 +336,7 @@ export class Leadership {
     });
   }
 
-  /** Returns why not. */
+  /** Forces a quorum (J13). Returns the reason if that is refused. */
   rescue(now: Instant): string | undefined {
     if (this.trouble === undefined) return 'the metadata log has a quorum, so none needs to be forced';
     if (!this.#options.own.mark.isWhole && this.#greeted.size === 0)
@@ -348,7 +365,7 @@ export class Leadership {
     this.#called(link, caller, now);
   }
 
-  /** Another coordination server has opened a link to this one. `name`: for people. */
+  /** Another coordination server has opened a link to this one. `name` is for messages to operators. */
   onServer(
     link: LinkId,
     {
@@ -372,7 +389,7 @@ export class Leadership {
     this.#called(link, caller, now);
   }
 
-  /** Other coordination servers whose program is of an earlier version, for people. */
+  /** The names of the other coordination servers that run an earlier version. */
   get earlierServers(): readonly string[] {
     return this.#callers.servers.flatMap(([, { name, program }]) =>
       featureVersionOf(program) < FEATURE_VERSION ? [name] : [],
@@ -415,12 +432,12 @@ export class Leadership {
     this.#go(now);
   }
 
-  /** Of all who are connected. The coordinator has not heard them if it has just begun. */
+  /** The registrations of all connected slaves. A coordinator that has just begun has not seen them yet. */
   get registrations(): readonly (readonly [LinkId, Registration])[] {
     return this.#callers.registrations;
   }
 
-  /** Slaves that get no answer here, and should look elsewhere: another server leads, or they have waited since then. */
+  /** The links of slaves that should try another server: it leads, or they have waited here since `then`. */
   waitingInVain(then: Instant, now: Instant): readonly LinkId[] {
     if (this.#leading.isLeading) return [];
     const isElsewhere = this.leaderAt(now) !== undefined || this.#resigning.isAbstaining(now);
@@ -433,7 +450,7 @@ export class Leadership {
     );
   }
 
-  /** So much sooner than where all are to meet a slave is sent on. */
+  /** How much sooner a slave is sent on from here than from the server where all are to meet. */
   #soonerMs(link: LinkId): number {
     const { own, chance } = this.#options;
     const isHere = this.#callers.servers.every(([, { voter }]) => !voter || own.store < voter.store);
@@ -449,14 +466,14 @@ export class Leadership {
     this.#go(now);
   }
 
-  /** Of our own journal; otherwise the one to which most callers belong. */
+  /** The cluster of our own journal, or else the one to which most callers belong. */
   get #cluster(): string | undefined {
     return this.#view?.clusterId ?? this.#options.clusterId ?? this.#callers.commonest;
   }
 
   /**
-   * Keeps in contact with the voters of our cluster. One that has called twice is asked over the later link, and over the
-   * earlier one again when that has ended. `anew`: it has just called.
+   * Keeps in contact with the voters of our cluster. A voter with two links is asked over the later one, and over the
+   * earlier one again when the later has ended. `anew`: a voter that has just connected.
    */
   #greet(anew?: StoreId): void {
     const here = new Map<StoreId, { readonly link: LinkId; readonly open: () => void }>();
@@ -494,7 +511,7 @@ export class Leadership {
 
   #part({ link, then }: Parting): boolean {
     const caller = this.#callers.get(link);
-    // It is gone already.
+    // The slave has disconnected already.
     if (caller === undefined) return true;
     const { voter } = caller;
     if (voter !== undefined && votersOf(this.#leading.lists).has(voter.store)) return false;

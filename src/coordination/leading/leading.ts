@@ -6,7 +6,7 @@
  *        └──(nobody knows a journal)──► leading a new cluster
  *
  * A server whose own directory has a majority of the votes leads at once. One whose directory is empty finds the journal
- * with the others. This is a part without timers and sockets: the server and the simulation move it.
+ * with the others. There are no timers or sockets here: the server or the simulation drives this class.
  */
 import type { StoreId } from '../../common/ids.ts';
 import type { Answer, JournalPart, Voter } from '../../common/journal/voter.ts';
@@ -24,16 +24,19 @@ import type { LastCandidacy } from './hearing.ts';
 import { VoterChange, type VoterRequest } from './voter-change.ts';
 import { type Ask, Writer } from './writer.ts';
 
-/** After this time without enough answers it is tried again. */
+/** An election without enough answers is tried again after this time. */
 const ELECTION_TIMEOUT_MS = 1_000;
 
-/** A forced quorum skips so many terms: more than the voters that it gives up can have used meanwhile (J13). */
+/** A forced quorum skips this many terms: more than the abandoned voters can have used meanwhile (J13). */
 const FORCED_TERMS = 2 ** 24;
 
 export type Source = 'own' | 'others' | 'nobody';
 
 export interface LeadingCallbacks {
-  /** A majority supports this server, and its own directory has the newest journal. `source`: who had that. */
+  /**
+   * A majority supports this server, and its own directory has the newest journal. `source`: where the journal came
+   * from.
+   */
   leads(source: Source): void;
   /** Another server leads, or wants to. From now on this one looks for the journal again. */
   deposed(): void;
@@ -50,13 +53,13 @@ interface Contact {
 
 interface Candidacy {
   readonly term: number;
-  /** When it is given up. */
+  /** When the candidacy is given up. */
   until: Instant;
   readonly asked: ReadonlySet<StoreId>;
-  /** Those of them that have not refused. */
+  /** The voters that were asked and have not refused. */
   readonly possible: Map<StoreId, VoterState>;
   readonly marks: Map<StoreId, VoterState>;
-  /** The others are gone for good: whoever is here is enough (J13). */
+  /** Whether the quorum is forced: the connected voters are enough, since the others are gone for good (J13). */
   readonly isRescue: boolean;
   /** The newest journal is on its way from this voter to our directory. */
   from: StoreId | undefined;
@@ -79,7 +82,7 @@ export class Leading {
   #source: Source = 'own';
   #candidacy: Candidacy | undefined;
   #writer: Writer | undefined;
-  /** Who has votes from our first change on, if that is not whoever had them before. */
+  /** The lists of voters that our first change sets, if they differ from the previous ones. */
   #firstLists: readonly List[] | undefined;
   readonly #voterChange: VoterChange;
 
@@ -91,7 +94,7 @@ export class Leading {
     this.#voterChange = new VoterChange(own.store);
   }
 
-  /** Under which term it leads. */
+  /** The term in which this server leads; 0 if it does not. */
   get term(): number {
     return this.#writer?.term ?? 0;
   }
@@ -104,7 +107,7 @@ export class Leading {
     return this.#candidacy;
   }
 
-  /** Whether it leads, and everything that it wrote is durable. */
+  /** Whether this server leads, and everything that it wrote is durable. */
   get isSettled(): boolean {
     return this.#writer?.isSettled === true;
   }
@@ -114,17 +117,17 @@ export class Leading {
     return this.isSettled && this.#voterChange.isDone;
   }
 
-  /** Who has votes. */
+  /** The current lists of voters. */
   get lists(): readonly List[] {
     return this.#writer?.lists ?? newestWhere(this.#marks(), ({ lists }) => lists.length > 0)?.lists ?? [];
   }
 
-  /** The last question whether it still leads. */
+  /** The number of the last leadership check (J8). */
   get asked(): number {
     return this.#writer?.asked ?? 0;
   }
 
-  /** Whether this voter has every change, and has answered since that question. */
+  /** Whether this voter has every change, and has answered leadership check `since` or a later one. */
   isSure(voter: StoreId, since: number): boolean {
     return this.#writer?.isSure(voter, since) === true;
   }
@@ -156,7 +159,7 @@ export class Leading {
     this.#stand(now, true);
   }
 
-  /** It must not go on: nobody hears it, or somebody else leads (J10). */
+  /** Stops leading, because no majority hears this server, or another one leads (J10). */
   stepDown(): void {
     const writer = this.#writer;
     if (writer === undefined) return;
@@ -178,7 +181,7 @@ export class Leading {
       from: undefined,
     };
     this.#candidacy = candidacy;
-    // Our own disk first. So no other voter ever knows of a term of ours that we have forgotten.
+    // Vote on our own disk first, so that no other voter ever knows of a term of ours that we have forgotten.
     const question = { kind: 'support', term, leader: this.#leader } as const;
     this.#own.hear(question, (answer) => {
       if (this.#candidacy !== candidacy) return;
@@ -187,7 +190,7 @@ export class Leading {
     });
   }
 
-  /** A directory that keeps the journal, or could. */
+  /** A directory that keeps the journal, or could, has connected. */
   opened(voter: StoreId, mark: VoterState, ask: Ask): void {
     this.#contacts.set(voter, { mark, ask });
     this.#writer?.opened(voter, mark, ask);
@@ -206,14 +209,14 @@ export class Leading {
     else if (answer.kind === 'journal') this.#onFetched(voter, answer);
   }
 
-  /** Only while it leads. */
+  /** Call this only while this server leads. */
   commit(changes: readonly Change[], then: () => void): void {
     const lists = this.#firstLists;
     this.#firstLists = undefined;
     this.#writer?.commit(changes, then, lists, !this.#own.mark.isWhole);
   }
 
-  /** Calls back when it is sure that nobody else has led since (J8). */
+  /** Calls back when a quorum has confirmed, after this call, that nobody else leads (J8). */
   surely(then: () => void): void {
     this.#writer?.surely(then);
   }
@@ -222,7 +225,7 @@ export class Leading {
     this.#voterChange.nominate(request);
   }
 
-  /** Of our own directory, and of those whom it knows. */
+  /** The states of our own voter, and of the connected voters that it knows of (J5). */
   #marks(): ReadonlyMap<StoreId, VoterState> {
     const marks = new Map([...this.#contacts].map(([voter, { mark }]) => [voter, mark]));
     const { store, mark } = this.#own;
@@ -276,7 +279,7 @@ export class Leading {
     const writer = new Writer({ term, leader: this.#leader, own: this.#own, deposed });
     this.#writer = writer;
     for (const [voter, { mark, ask }] of this.#contacts) writer.opened(voter, mark, ask);
-    // One of them may have supported somebody else meanwhile.
+    // A voter may have supported another server meanwhile, which has deposed us already.
     if (this.#writer === writer) this.#callbacks.leads(source);
   }
 

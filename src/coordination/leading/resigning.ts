@@ -7,10 +7,12 @@ import { severityOf, type Sickness } from '../../common/message/health.ts';
 import { after, type Instant, LONG_AGO } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 
-/** If no other server can lead, this one is elected again. That costs the cluster its leader no more often than this. */
+/** The minimum time between two resignations. If no other server can lead, each one only causes a needless election. */
 const AGAIN_MS = 10_000;
 
-/** Far longer than an election by the others takes. A candidate's higher term would depose their leader. */
+/**
+ * A sick server campaigns this much later: long after the others' election, whose winner its higher term would depose.
+ */
 const CAMPAIGN_DELAY_MS = 6_000;
 
 const ABSTAINING_MS = 3_000;
@@ -18,7 +20,7 @@ const ABSTAINING_MS = 3_000;
 /** A leader whose network is sound first completes the failover of its own slave. */
 const FAILOVER_MS = 2_000;
 
-/** Deafness is said again for as long as it lasts. */
+/** How long a report of deafness counts. It is repeated for as long as the deafness lasts. */
 const DEAF_MS = 1_000;
 
 export class Resigning {
@@ -40,7 +42,7 @@ export class Resigning {
     this.#deafAt = now;
   }
 
-  /** `standbys`: the slave beside each of the other servers that are here. */
+  /** Whether this server should resign now. `standbys`: the slave in the process of each other connected server. */
   isDue(standbys: readonly (SlaveId | undefined)[], now: Instant): boolean {
     const own = this.#sicknessOf(this.#beside) ?? (now < after(this.#deafAt, DEAF_MS) ? 'udp' : undefined);
     this.#sickSince = own === undefined ? undefined : (this.#sickSince ?? now);
@@ -54,8 +56,8 @@ export class Resigning {
   }
 
   /**
-   * Whether it has just resigned, and leaves the election to the others. It has the newest metadata log, which the winner would
-   * have to fetch over its network. Slaves must not wait here either.
+   * Whether this server has just resigned, and takes no part in the election. It has the newest metadata log, which the
+   * winner would have to fetch over a bad network. Slaves must not wait here either.
    */
   isAbstaining(now: Instant): boolean {
     return now < after(this.#resignedAt, ABSTAINING_MS);
@@ -63,7 +65,7 @@ export class Resigning {
 
   /** How much later than its turn this server campaigns. */
   delayMs(others: readonly (SlaveId | undefined)[], now: Instant): number {
-    // After it has resigned, its view may be an old one, and the others have yet to connect again.
+    // After resigning, this server may have an outdated view, and the others have yet to connect again.
     const hasResigned = now < after(this.#resignedAt, AGAIN_MS);
     return hasResigned || this.#isAnyBetter(others, this.#sicknessOf(this.#beside)) ? CAMPAIGN_DELAY_MS : 0;
   }

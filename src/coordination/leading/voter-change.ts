@@ -10,13 +10,15 @@ import { after, type Instant } from '../../common/time.ts';
 import { nextList, type Candidate, wantedVoters } from './voter-choice.ts';
 import type { Writer } from './writer.ts';
 
-/** A voter that is silent for so many failure timeouts is replaced, or removed if nobody can replace it, unless its vote is kept (J15). */
+/**
+ * A voter that is silent for this many failure timeouts is replaced, or else removed, unless its vote is kept (J15).
+ */
 const SILENT_TIMEOUTS = 2;
 
 export interface VoterRequest {
   /** Which directories could keep the journal, our own among them. */
   readonly candidates: readonly Candidate[];
-  /** How many should. */
+  /** How many directories should keep the journal. */
   readonly most: number;
   readonly failureTimeoutMs: number;
 }
@@ -31,7 +33,7 @@ export class VoterChange {
   /** The question on whose answers a change waits, and when it was asked. */
   #poll: { readonly number: number; readonly at: Instant } | undefined;
 
-  /** Whether nobody was to come or go, and nobody was awaited, when it last looked. */
+  /** Whether the last `go` found no voter to add, remove or wait for. */
   isDone = false;
 
   constructor(own: StoreId) {
@@ -51,7 +53,7 @@ export class VoterChange {
     if (this.#request === undefined) return;
     this.#noteZones(list, this.#request.candidates);
     const wanted = this.#wanted(list, this.#request, now);
-    // Whoever is gone is replaced first: those who are here may be needed for it.
+    // Absent voters are replaced first, since the connected ones may be needed for the change.
     const goneFirst = [...list].sort((a, b) => Number(this.#silent.has(b)) - Number(this.#silent.has(a)));
     const servers = this.#request.candidates.filter(
       ({ isServer, voter }) => isServer && wanted.includes(voter),
@@ -72,7 +74,7 @@ export class VoterChange {
     this.#zones = zones;
   }
 
-  /** The new list is in force, and now alone. */
+  /** Ends the joint consensus: commits the new list alone, and releases the voters that have left. */
   #finish(writer: Writer, list: List, before: List): void {
     const leaving = before.filter((voter) => !list.includes(voter));
     writer.commit([], () => leaving.forEach((voter) => writer.release(voter)), [list]);
@@ -97,7 +99,7 @@ export class VoterChange {
     return areThere;
   }
 
-  /** A voter that is silent is awaited for a while. */
+  /** The wanted voters. A silent voter stays among them for a while. */
   #wanted(
     list: List,
     { candidates, most, failureTimeoutMs }: VoterRequest,

@@ -5,7 +5,7 @@
  *     one machine      a, b and c are all directories that there are, beside that of the coordination server, P
  *     three and more   each machine has one of them
  *
- * If P is the only server, it has so many votes that it is a majority with any one of the others, and that all others are one
+ * If P is the only server, it has enough votes that it is a majority with any one of the others, and that all others are one
  * without it:
  *
  *     P P a     P a b     P P a b c     P P P a b c d
@@ -23,11 +23,14 @@ export interface Candidate {
   readonly voter: StoreId;
   readonly machine: string;
   readonly zone: string | undefined;
-  /** Of a coordination server. */
+  /** Whether the directory belongs to a coordination server. */
   readonly isServer: boolean;
-  /** It is to have no vote: its slave is leaving the cluster, or lives and dies with a coordination server. */
+  /**
+   * Whether the directory is to have no vote: its slave is leaving the cluster, or shares a coordination server's
+   * process.
+   */
   readonly isLeaving: boolean;
-  /** Of a coordination server that is not there. It yields only to one that is. */
+  /** Whether this is an absent coordination server. It loses its vote only to a server that is present. */
   readonly isAway?: boolean;
 }
 
@@ -36,17 +39,17 @@ export type Voter = Pick<Candidate, 'voter' | 'zone'>;
 /** With fewer zones, one of them has a majority however the votes are given. */
 const ZONES_MIN = 3;
 
-/** A third voter would make a majority of five. */
+/** A third voter in one zone would give that zone a majority of five votes. */
 const ZONE_VOTERS_MAX = 2;
 
-/** With so many machines, no two voters share one. */
+/** With at least this many machines, no two voters share one. */
 const MACHINES_MIN = 3;
 
 interface VoterChoice {
   readonly own: StoreId;
-  /** Who could keep it, ourselves among them. */
+  /** The directories that could be voters, our own among them. */
   readonly candidates: readonly Candidate[];
-  /** Who keeps it now, and stays if it may. */
+  /** The current voters, which stay if they may. */
   readonly now: ReadonlySet<StoreId>;
   readonly most: number;
   /** Voters that are no candidates but stay for now, since they may be back in a moment. */
@@ -67,7 +70,7 @@ export function wantedVoters({
   const areServersApart = isSpread(here);
   const needsMachine = ({ isServer, isAway }: Candidate): boolean =>
     isServer ? areServersApart && isAway !== true : areSlavesApart;
-  // Nor does an absent one make a third zone, unless its zone is known.
+  // An absent server counts towards the three zones only if its zone is known.
   const known = [...here, ...[...candidates, ...awaited].filter(({ zone }) => zone !== undefined)];
   const hasZones = most >= ZONES_MIN && zoneCountOf(known) >= ZONES_MIN;
   const chosen: Candidate[] = candidates.filter(({ voter }) => voter === own);
@@ -89,7 +92,7 @@ export function wantedVoters({
 }
 
 interface Choice {
-  /** Those that are chosen so far. */
+  /** The voters chosen so far. */
   readonly voters: readonly Voter[];
   readonly now: ReadonlySet<StoreId>;
   /** The votes that are left are just enough to reach a third zone. */
@@ -125,13 +128,13 @@ const rankOf = ({ isServer, isAway }: Candidate): number => (isServer ? (isAway 
 interface Servers {
   /** The only coordination server, if there is one. */
   readonly only: StoreId | undefined;
-  /** Those that keep their vote while they are away. */
+  /** The absent servers that keep their vote. */
   readonly away: readonly StoreId[];
   /** The zones of the voters that have one. */
   readonly zones?: ReadonlyMap<StoreId, string>;
 }
 
-/** The next list on the way to the wanted voters; undefined: they are there. */
+/** The next list on the way to the wanted voters; undefined if no change is needed. */
 export function nextList(list: List, wanted: readonly StoreId[], servers: Servers): List | undefined {
   const { only } = servers;
   const now = [...new Set(list)];
@@ -159,8 +162,8 @@ function withVotes(directories: readonly StoreId[], own: StoreId): List {
 }
 
 /**
- * An even number of votes has no more use than one less, so one voter has two. It is here, and in a zone with the fewest
- * voters (Z3). Among those, the one that had two keeps them.
+ * An even number of votes tolerates no more failures than one less, so one voter gets two. It must be present, and in a
+ * zone with the fewest voters (Z3). Among equals, the one that had two keeps them.
  */
 function withOddVotes(directories: readonly StoreId[], before: List, { away, zones }: Servers): List {
   if (directories.length % 2 === 1) return directories;

@@ -6,8 +6,8 @@
  *                         ├─► voter a ─┼─► majority: done, in order
  *                         └─► voter b ─┘
  *
- * A voter that does not stand where a change begins is sent the whole journal (J2). That comes from our own disk, so
- * our own disk must have a change of this term first.
+ * A voter that is not at a change's base position is sent the whole journal (J2). The journal comes from our own disk,
+ * so that disk must have a change of this term first.
  *
  * Invariant: `then` of a commit is called when it is durable, after that of all earlier ones, and never if another server
  * leads.
@@ -30,13 +30,13 @@ export type Ask = (question: Question) => void;
 /** A voter with which we are in contact. */
 interface Contact {
   readonly ask: Ask;
-  /** Where it stood when it last said so. */
+  /** The state that the voter last reported. */
   mark: VoterState;
-  /** Parts of the journal that it has not answered yet. */
+  /** How many parts of the journal the voter has not acknowledged yet. */
   unanswered: number;
-  /** It is sent each change: it has everything before. */
+  /** Whether the voter is sent each new change, because it was sent all earlier ones. */
   isFed: boolean;
-  /** The last question whether we still lead that it has answered. */
+  /** The number of the last leadership check that the voter has answered. */
   sureOf: number;
 }
 
@@ -45,7 +45,10 @@ interface Entry {
   readonly then: () => void;
 }
 
-/** More slaves than a cluster has wait for our word at a time. Who is forgotten asks again. */
+/**
+ * The maximum number of pending leadership checks: more than a cluster has slaves. If one is dropped, its slave asks
+ * again.
+ */
 const WORDS_MAX = 4_096;
 
 export interface Reign {
@@ -93,7 +96,7 @@ export class Writer {
     return this.#told === this.#number;
   }
 
-  /** The last question whether we still lead. */
+  /** The number of the last leadership check (J8). */
   get asked(): number {
     return this.#asked;
   }
@@ -129,13 +132,13 @@ export class Writer {
     this.#contacts.set(voter, contact);
     if (this.#isOver) return;
     if (!votersOf(this.#lists).has(voter)) {
-      // It was away when it was replaced.
+      // This former voter was away when it was replaced, and has not been released yet.
       if (mark.isWhole && this.isSettled && this.#lists.length === 1) this.release(voter);
       return;
     }
     if (mark.term > this.#reign.term) return this.#depose();
     this.#catchUp(contact);
-    // What it has said over an earlier link may not have arrived.
+    // The voter's acknowledgements over an earlier link may have been lost.
     this.#settle();
     if (this.#words.length > 0) ask({ kind: 'sure', term: this.#reign.term, number: this.#asked });
   }
@@ -144,7 +147,7 @@ export class Writer {
     this.#contacts.delete(voter);
   }
 
-  /** Whether it has everything, and has said so since this question. */
+  /** Whether the voter has every change, and has answered leadership check `since` or a later one. */
   isSure(voter: StoreId, since: number): boolean {
     const contact = this.#contacts.get(voter);
     return contact !== undefined && contact.sureOf >= since && holds(contact, this.#at);
@@ -165,7 +168,7 @@ export class Writer {
       contact.mark = answer.mark;
       contact.unanswered -= 1;
       const isOwn = voter === this.#reign.own.store;
-      // Who has no vote may say what he likes.
+      // Acknowledgements from non-voters do not count.
       if (isOwn || votersOf(this.#lists).has(voter)) this.#onKept(contact, isOwn);
     } else if (answer.kind === 'is-sure' && answer.term === this.#reign.term) {
       contact.sureOf = Math.max(contact.sureOf, answer.number);
@@ -175,7 +178,7 @@ export class Writer {
 
   #onKept(contact: Contact, isOwn: boolean): void {
     if (contact.mark.term > this.#reign.term) return this.#depose();
-    // It has answered everything, and stands somewhere else: what it was sent did not fit.
+    // The voter has answered everything but is at another position, so what it was sent did not fit its log.
     if (contact.unanswered <= 0 && !holds(contact, this.#at)) {
       contact.isFed = false;
       this.#catchUp(contact);
@@ -184,7 +187,7 @@ export class Writer {
     if (isOwn) this.#onOwnDisk();
   }
 
-  /** From here on, the whole journal can be sent to those who lack it. */
+  /** Our own disk has a change of this term, so the whole journal can now be sent to voters that lack it. */
   #onOwnDisk(): void {
     for (const voter of votersOf(this.#lists)) {
       const contact = this.#contacts.get(voter);
@@ -192,7 +195,7 @@ export class Writer {
     }
   }
 
-  /** Sends what it lacks: the changes behind the one that it has, or everything. */
+  /** Sends a voter what it lacks: the changes after its position, or the whole journal. */
   #catchUp(contact: Contact): void {
     const { mark } = contact;
     const first = mark.isWhole ? this.#entries.findIndex(({ part }) => isAt(part.after, mark.at)) : -1;
@@ -220,7 +223,7 @@ export class Writer {
     contact.ask(part);
   }
 
-  /** Calls back for what a majority of all who have votes has (J1). */
+  /** Completes the commits that a majority of the voters has stored (J1). */
   #settle(): void {
     for (const { part, then } of [...this.#entries]) {
       if (part.at.number <= this.#told) continue;
@@ -255,7 +258,7 @@ export class Writer {
     }
   }
 
-  /** Nothing that is under way becomes durable any more, and no word is given. */
+  /** After this call, no pending commit or leadership check calls back. */
   end(): void {
     this.#isOver = true;
   }
@@ -268,6 +271,6 @@ export class Writer {
 
 const isAt = (a: Position, b: Position): boolean => compare(a, b) === 0;
 
-/** Whether it has this change of ours, and all before. */
+/** Whether the voter has this change of ours, and all earlier ones. */
 const holds = ({ mark }: Contact, { term, number }: Position): boolean =>
   mark.isWhole && mark.at.term === term && mark.at.number >= number;

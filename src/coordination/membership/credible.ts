@@ -1,5 +1,5 @@
 /**
- * What cannot be true is not believed, whoever says it. Otherwise one message could stop the coordination server for good.
+ * Rejects messages from slaves that cannot be true. Otherwise one message could stop the coordination server for good.
  *
  *     a partition that the cluster does not have           its link is closed
  *     a later epoch, from a store that is not known here   refused: only others can know that the journal is old (N4)
@@ -58,7 +58,7 @@ const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => rea
 /** Returns false if the message cannot come from a slave of this cluster. Then its link is closed. */
 export function isPossible(state: State, link: LinkId, message: FromSlave): boolean {
   const { partitions } = settingsOf(state);
-  // The kind of the message has chosen the function.
+  // The cast is safe: the function is looked up by the kind of the message.
   const read = partitionsIn[message.kind] as (message: FromSlave) => readonly Partition[];
   const odd = read(message).find((partition) => partition >= partitions);
   if (odd === undefined) return true;
@@ -70,8 +70,8 @@ export function isPossible(state: State, link: LinkId, message: FromSlave): bool
 }
 
 /**
- * Whether this slave can know that the journal is old: it names its store, or no partition has been given out yet. In any
- * other old journal, partitions belong to slaves that are gone, and stay unavailable.
+ * Whether a slave is believed when it shows the journal to be outdated: the journal names its store, or has assigned no
+ * partition yet. Any other outdated journal is harmless: its partitions belong to absent slaves, and stay unavailable.
  */
 export function canJudgeJournal(state: State, { slave, store }: Registration): boolean {
   const { slaves, configurations } = state.view;

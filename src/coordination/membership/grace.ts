@@ -30,7 +30,7 @@ const FORGIVEN_MS = 600_000;
 interface Deaths {
   count: number;
   lastAt: Instant;
-  /** Its place is not kept for it any longer. */
+  /** The slave's place is no longer kept for it. */
   isGivenUp?: true;
 }
 
@@ -99,7 +99,8 @@ export function nextEnd({ policy, deaths, returned }: Grace, now: Instant): Inst
 }
 
 /**
- * The placement, but the present owner stays the owner while the one that should replace it is in its hand-back grace.
+ * Adjusts the placement so that the present owner stays while the slave that should replace it is in its hand-back
+ * grace.
  */
 export function bent(
   { returned }: Grace,

@@ -10,7 +10,7 @@ export interface Refusal {
   readonly why: string;
   /** Trying again will not help. */
   readonly isFinal: boolean;
-  /** It will not pass until an operator acts. */
+  /** The refusal lasts until an operator acts. */
   readonly needsHelp?: true;
   /** The directory must never be used. */
   readonly isStale?: true;
@@ -26,7 +26,7 @@ export function refusalOfIdentity(
   known: SlaveRecord,
   message: Registration,
 ): Refusal | undefined {
-  // An old copy or a clone must be marked, or its count of starts would catch up.
+  // Check for an old copy or a clone first: its directory must be marked as stale, or its start counter would catch up.
   const ofStore =
     known.store === message.store
       ? (refusalOfBoot(known, message) ?? refusalOfClone(state, known, message))
@@ -38,7 +38,7 @@ export function refusalOfIdentity(
 function refusalOfBoot(known: SlaveRecord, { boot, registeredForMs = 0 }: Registration): Refusal | undefined {
   const isReconnection = boot.count === known.boot.count && boot.nonce === known.boot.nonce;
   if (isReconnection || boot.count > known.boot.count) return undefined;
-  // A start that was registered before has been overtaken while it ran, and nobody has touched its directory.
+  // If this start was registered before, a later one has overtaken it while it ran, so its directory was not restored.
   const what =
     registeredForMs > 0
       ? `a later start of its store has registered from ${known.host}:${known.port}, so either that runs on a copy of its directory, or this machine was resumed from a snapshot. Stop one of the two for good. To go on with this one`
@@ -50,7 +50,10 @@ function refusalOfBoot(known: SlaveRecord, { boot, registeredForMs = 0 }: Regist
   };
 }
 
-/** A later start at another address has moved, or is a clone. It is a clone if the earlier start outlives its first attempt. */
+/**
+ * A later start at another address has moved, or is a clone. It is a clone if the earlier start is still heard a window
+ * later.
+ */
 function refusalOfClone(
   state: State,
   known: SlaveRecord,
@@ -79,7 +82,7 @@ function refusalOfStranger(
 ): Refusal | undefined {
   if (!isAlive(state, slave)) return undefined;
   const isConnected = state.sessions.get(slave)?.link !== undefined;
-  // At the same address it has taken the other's place, and that link only looks open.
+  // A new store at the same address has replaced the known slave, whose link only looks open.
   if (isConnected && (host !== known.host || port !== known.port))
     return {
       why: `the id ${slave} is in use by the slave at ${known.host}:${known.port}: choose another with --id`,
@@ -92,8 +95,9 @@ function refusalOfStranger(
 }
 
 /**
- * In a `piazza-server`, an id that appears at another machine's address may come from copied files, also with a new store. Its own
- * machine would be locked out. Two that have swapped their addresses show it by both appearing elsewhere.
+ * In a `piazza-server`, refuses an id that appears at another machine's address. It may come from copied files, even
+ * with a new store, and would lock out the original. Two machines that have swapped addresses pass, once both have
+ * appeared elsewhere.
  */
 function refusalOfCopy(state: State, known: SlaveRecord, { host, port }: Registration): Refusal | undefined {
   const { movers } = state.newcomers;

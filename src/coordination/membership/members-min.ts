@@ -1,16 +1,17 @@
 /**
  * The fewest members with which a partition goes on: two, in a `piazza-server` of three machines or more (protocol F9).
  *
- *     in force ── force-quorum ──► due ── every partition has so many live members ──► in force
+ *     in force ── force-quorum ──► due ── every partition has enough live members ──► in force
  *
- * It is only due, too, when a cluster comes from one machine or from an earlier version. Its writes go on as they did.
+ * The minimum is also only due, not in force, when a cluster grows from one machine or is upgraded. Writes then go on
+ * as before.
  */
 import type { ClusterSettings, Member } from '../../common/view.ts';
 import { headChangeOf } from '../reconfiguration/results.ts';
 import { settingsOf, type State } from '../state.ts';
 
 interface Start {
-  /** What this server's options ask for. */
+  /** The minimum that this server's options ask for. */
   readonly wanted: number | undefined;
   /** Whether the cluster is new, or had that minimum in force, and no operator has forced its quorum now. */
   readonly isMet: boolean;
@@ -32,7 +33,7 @@ export function enforceMembersMin(state: State): void {
   state.changes.push(headChangeOf(state));
 }
 
-/** Whether a partition has fewer members that count. */
+/** Whether any partition has fewer than `membersMin` members for which `counts` is true. */
 export const isAnyShort = (
   { view }: State,
   membersMin: number,

@@ -1,9 +1,10 @@
 /**
  * Slaves that do not come back to a coordination server that has just begun.
  *
- * One that returns in the same start as before shows that the cluster has been running without us. Then whoever is missing may
- * have died meanwhile, and is dialled: a refused connection proves it, which is quicker than a failure timeout. After a start of the
- * whole cluster everybody is refused, because all are still starting.
+ * A slave that reconnects without having restarted shows that the cluster has been running without us. Missing slaves
+ * may then have died meanwhile, and are dialled: a refused connection proves a death sooner than a failure timeout.
+ * After a start of the whole cluster they are not dialled, because slaves that are still starting refuse connections,
+ * too.
  */
 import { isFounded } from '../../common/view.ts';
 import type { Registration } from '../../common/message/control.ts';

@@ -14,14 +14,17 @@ import type { Registration } from '../../common/message/control.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { SlaveRecord } from '../../common/view.ts';
 
-/** More than a cluster has slaves. Beyond that the oldest entry is forgotten, and its slave is treated as new. */
+/**
+ * The size limit of the maps: more than a cluster has slaves. Beyond it the oldest entry is forgotten, and its slave
+ * counts as new.
+ */
 const KEPT_MAX = 1_024;
 
 interface Unheard {
   readonly nonce: string;
-  /** It brought no data that the cluster knows of. */
+  /** Whether the slave brought no data that the cluster knows of. */
   readonly isStranger: boolean;
-  /** When it was first refused for sending no heartbeats. */
+  /** When the slave was first refused for sending no heartbeats. */
   refusedAt: Instant | undefined;
 }
 
@@ -43,7 +46,7 @@ export const noNewcomers = (): Newcomers => ({
   movers: new Set(),
 });
 
-/** Whether it must be dialled first. The same start at the same address has been reached before. */
+/** Whether the slave must be dialled first. That is not needed if this start was reached at the same address before. */
 export const isUnreached = (
   known: SlaveRecord | undefined,
   { boot, host, port, peerPort }: Registration,
@@ -74,7 +77,7 @@ export function hearBeat({ unheard }: Newcomers, slave: SlaveId, nonce: string):
   return unheard.get(slave)?.nonce === nonce && unheard.delete(slave);
 }
 
-/** Whether it must not be given partitions yet. */
+/** Whether the slave must not be given partitions yet. */
 export const isOnTrial = ({ unheard }: Newcomers, slave: SlaveId): boolean =>
   unheard.get(slave)?.isStranger === true;
 

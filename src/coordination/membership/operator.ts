@@ -43,7 +43,7 @@ import { orderVeto } from './veto.ts';
 import { changeText, orderSetting } from '../settings/orders.ts';
 import { named, partitionsPhrase, type Phrase, phrase, ringText } from '../../common/text/phrase.ts';
 
-/** What the gateway passes on. */
+/** Handles what the gateway passes on: orders, CROSSSLOT errors and refused logins. */
 export function onGateway(
   state: State,
   input: Input & { kind: 'order' | 'login-refused' | 'cross-slot' },
@@ -55,7 +55,7 @@ export function onGateway(
 
 function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }): void {
   if (order.kind === 'archived' && order.report !== undefined) return onReport(state, request, order.report);
-  // Machines try steps that the cluster may be past, which is nobody's order.
+  // Machines also try dump stages that the cluster is past already. These attempts get no event.
   const isVoid = order.kind === 'dump' && loadAfter(state.users.dump, order.change) === undefined;
   if (by !== undefined && !isVoid) note(state, 'ordered', phrase`${named(by)}: ${textOf(order)}`);
   if ('change' in order) return orderSetting(state, request, order);
@@ -65,13 +65,13 @@ function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }
   if (order.kind === 'veto' && refusal === undefined) return;
   const answer = (): unknown =>
     state.effects.push({ kind: 'order-answer', request, refusal: refusal && ringText(refusal) });
-  // What is done is durable, and shows in the status, before anybody hears of it.
+  // An accepted order is answered only when its effect is durable, and shows in the status.
   if (refusal === undefined) return void state.continuations.push(answer);
   answer();
   noteSeldom(state, 'refused', phrase`${order.kind} refused: ${refusal}`);
 }
 
-/** Reports come too often for an event or a commit each. */
+/** Notes an archiver's report. Reports come too often to get an event or a commit each. */
 function onReport(state: State, request: number, report: ArchiveReport): void {
   const { cluster = state.view.clusterId, ...rest } = report;
   if (cluster === state.view.clusterId) noteArchive(state, rest);
@@ -216,7 +216,10 @@ function giveUp(state: State, record: SlaveRecord): Phrase | undefined {
   return undefined;
 }
 
-/** On each tick. A slave that has returned meanwhile has a new record, and stays. */
+/**
+ * Forgets the given-up slaves that hold nothing any more. One that has returned has a new record, and stays. Runs on
+ * each tick.
+ */
 export function forgetGivenUp(state: State): void {
   for (const { id, isGivenUp = false } of state.view.slaves.values())
     if (isGivenUp && !holdersNow(state).has(id)) forget(state, id);

@@ -25,22 +25,22 @@ export type Order =
   | { readonly kind: 'transfer' }
   /** A complete backup has just finished. */
   | { readonly kind: 'backup-done' }
-  /** An archiver says how far it is. Without a report: no more are to be expected. */
+  /** An archiver reports its progress. Without a report, the archive is to be forgotten. */
   | { readonly kind: 'archived'; readonly report: ArchiveReport | undefined }
   | SharedOrder;
 
-/** What all servers go by. */
+/** The settings that all servers share. */
 export interface Shared {
   readonly all: Users;
   readonly libraries: Libraries;
   readonly dump: DumpLoad | undefined;
   readonly maxmemory: Maxmemory | undefined;
-  /** Only a leader needs it. */
+  /** What the servers' options last asked for. Only a leader needs it. */
   readonly maxmemoryOptions?: AskedMaxmemory | undefined;
   readonly move: Move | undefined;
 }
 
-/** Changes one of them. */
+/** An order that changes one of the shared settings. */
 export type SharedOrder =
   | { readonly kind: 'users'; readonly change: UsersChange }
   | { readonly kind: 'functions'; readonly change: LibrariesChange }
@@ -67,7 +67,7 @@ export const unconfirmedText = (
     ? `some ${who} have not confirmed ${UNCONFIRMED[kind]}: ${names.join(', ')}`
     : `the ${kind} have changed, but some ${who} have not confirmed it and may go by the old ${kind === 'users' ? 'rules' : 'ones'}: ${names.join(', ')}`;
 
-/** Such a change that is durable, and that not all slaves have confirmed yet. */
+/** A change of a shared setting that is durable, but that not all slaves have confirmed yet. */
 export interface UsersOrder {
   readonly kind: SharedOrder['kind'];
   readonly version: number;
@@ -77,7 +77,7 @@ export interface UsersOrder {
   readonly until: Instant;
 }
 
-/** An order to veto that the slave has not answered yet, and until when it may. */
+/** A veto order that the slave has not answered yet, with its deadline. */
 export interface Veto {
   readonly slave: SlaveId;
   readonly isOn: boolean;

@@ -1,4 +1,7 @@
-/** Slaves that have writes which this cluster lacks, because directories were put back (`reconfiguration/removals.ts`). */
+/**
+ * Detects slaves with writes that the cluster lacks, because others were rolled back to snapshots
+ * (`reconfiguration/removals.ts`).
+ */
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import type { HeldPartition, Registration } from '../../common/message/control.ts';
 import { OTHER_HISTORY } from '../../common/text/other-history.ts';
@@ -34,7 +37,7 @@ const contradicting = (
   claims.filter((claim) => {
     const { partition, configuration } = claim;
     const removals = state.removals.get(partition);
-    // A forfeit has given up whatever it had.
+    // A later forfeit has given up whatever this store had of the partition.
     if (configuration.epoch < (configurationAt(state, partition).since ?? 0)) return false;
     if (contradictsOpenings(claim, removals)) return true;
     return !traitsOf(state).isSelfGoverned && contradictsFences(state, store, claim);
@@ -51,7 +54,10 @@ function contradictsFences(state: State, store: StoreId, claim: HeldPartition): 
   return isUnknown && !isAcrossForce(state, claim) && predatesOwner(claim, past?.owners);
 }
 
-/** Whether its owner is a start that has been the owner here, before a later start of that store was. No later fence can choose it. */
+/**
+ * Whether the claim's owner is a start that was the owner in our history, and was followed by a later start of the same
+ * store. No later fence can have chosen the earlier start.
+ */
 function hasEndedOwner(state: State, { partition, configuration }: HeldPartition): boolean {
   const { members, ownerNonce } = configuration;
   const latest = members[0] && state.view.slaves.get(members[0].slave);
@@ -62,11 +68,17 @@ function hasEndedOwner(state: State, { partition, configuration }: HeldPartition
   );
 }
 
-/** A forced quorum may have lost the result of a fence. So a claim from before it may be ahead of the journal in this history. */
+/**
+ * Whether a forced quorum lies between the claim and the journal. It may have lost the result of a fence, so the claim
+ * may be ahead of the journal and still belong to this history.
+ */
 const isAcrossForce = ({ lastNumber }: State, { configuration }: HeldPartition): boolean =>
   forcedAtOf(configuration.epoch) !== forcedAtOf(lastNumber);
 
-/** Where fences remove members, a slave leaves a configuration only for a later one that is in the journal. */
+/**
+ * The configurations that a slave has left, although the journal knows no later one. With fences, one history cannot
+ * cause that.
+ */
 const leftUnknown = (state: State, former: readonly HeldPartition[]): readonly HeldPartition[] =>
   traitsOf(state).isSelfGoverned
     ? []
@@ -75,8 +87,8 @@ const leftUnknown = (state: State, former: readonly HeldPartition[]): readonly H
       );
 
 /**
- * A member that has returned in time can still bring its writes in. But it does not answer a fence whose number it has seen in
- * its own history, so the planner gives that fence a new one.
+ * Makes the planner restart fences whose epoch a returning member has already seen in its own history. The member could
+ * still contribute its writes, but would not answer a fence with that epoch.
  */
 export function renumberFences(state: State, { adopted, store }: Registration): void {
   for (const { partition, configuration } of adopted) {
@@ -88,7 +100,7 @@ export function renumberFences(state: State, { adopted, store }: Registration): 
   }
 }
 
-/** A learner gives up what it had, so that must not be held against it later. */
+/** Forgets a learner's claim. The learner discards its old data, so the claim must not be held against it later. */
 export function dropClaim(state: State, slave: SlaveId, partition: Partition): void {
   const session = state.sessions.get(slave);
   if (session !== undefined) session.claims = session.claims.filter((claim) => claim.partition !== partition);
@@ -99,8 +111,8 @@ const isAhead = (state: State, { partition, configuration }: HeldPartition): boo
   traitsOf(state).isSelfGoverned && configuration.epoch > (state.concluding.get(partition)?.epoch ?? 0);
 
 /**
- * For those that were registered when a fence or an election left them behind. They hear this before they hear its result. Then
- * the claim is dropped, since the slave takes part in this history from now on.
+ * Expels registered slaves whose claims contradict the result of a fence or an election. They are told before they hear
+ * the result. All judged claims are dropped, since the other slaves take part in this history from now on.
  */
 export function expelOtherHistories(state: State, partitions: ReadonlySet<Partition>): void {
   for (const session of [...state.sessions.values()]) {
@@ -115,8 +127,9 @@ export function expelOtherHistories(state: State, partitions: ReadonlySet<Partit
 }
 
 /**
- * Undefined if its claims fit. `unproven`: it may be this journal that is behind, as an old copy while no member of such a partition
- * is here (N4), or after a forced quorum.
+ * Whether a registering slave has another history; undefined if its claims fit. `unproven` means that this journal may
+ * be the one that is behind: it may be an old copy while no member of the partition is connected (N4), or a quorum was
+ * forced.
  */
 export function verdictOnHistory(
   state: State,
@@ -137,7 +150,7 @@ export function verdictOnHistory(
     : 'unproven';
 }
 
-/** The mark is journaled, since the slave never registers again, and its event does not last. */
+/** Marks the slave's record in the journal, since the slave never registers again, and events are not kept for ever. */
 export function markOtherHistory(state: State, slave: SlaveId): void {
   const record = state.view.slaves.get(slave);
   if (record === undefined || record.hasOtherHistory === true) return;
@@ -146,7 +159,7 @@ export function markOtherHistory(state: State, slave: SlaveId): void {
   state.changes.push(slaveChange(marked));
 }
 
-/** It ends now, and keeps its directory. */
+/** Declares a slave with another history dead. The slave exits, and keeps its directory. */
 export function onOtherHistory(state: State, slave: SlaveId): void {
   declareDead(state, slave, { why: 'it has another history' });
   markOtherHistory(state, slave);

@@ -82,7 +82,7 @@ export function onRegister(state: State, link: LinkId, message: Registration): v
 function accept(state: State, link: LinkId, message: Registration): void {
   const refusal = refusalOf(state, message);
   if (refusal !== undefined) return refuse(state, link, message, refusal);
-  // It had handed everything over and was removed, but has not been told yet.
+  // The slave had handed everything over and was removed, but has not been told yet.
   if (message.isLeaving && !state.view.slaves.has(message.slave) && !isNeeded(state, message))
     return void state.effects.push({ kind: 'send', link, message: { kind: 'drained' } });
   gather(state, message.slave);
@@ -90,7 +90,10 @@ function accept(state: State, link: LinkId, message: Registration): void {
   else admit(state, link, message);
 }
 
-/** A quorum was forced without us, and nothing shows that it has served. That is no reason to stop a cluster that does. */
+/**
+ * Whether the slave comes from a quorum that was forced without us, and shows no sign of having served. That is no
+ * reason to stop a cluster that does serve.
+ */
 const isOfIdleForcedQuorum = (state: State, { epoch, adopted }: Registration): boolean =>
   !traitsOf(state).isSelfGoverned &&
   forcedAtOf(epoch) !== forcedAtOf(state.lastNumber) &&
@@ -114,7 +117,7 @@ const isNeeded = (state: State, { adopted, slave }: Registration): boolean =>
       epoch > configurationAt(state, partition).epoch && members.some((member) => member.slave === slave),
   );
 
-/** One that is ahead of a journal which nobody confirms is left to N4. */
+/** Refuses a slave with another history. If it is ahead of a journal that no member confirms, N4 applies instead. */
 function refusalOfHistory(state: State, message: Registration, isAhead = false): Refusal | undefined {
   const verdict = verdictOnHistory(state, message);
   if (verdict === 'other') return { ...OTHER_HISTORY_REFUSAL, cause: 'other-history' };
@@ -124,7 +127,10 @@ function refusalOfHistory(state: State, message: Registration, isAhead = false):
   return { why, isFinal: false, needsHelp: true };
 }
 
-/** It may have data that this journal does not know of (N4). It must stop, since it may still serve with its old members. */
+/**
+ * Refuses a slave that knows an epoch which a forced quorum has lost. It may have data that this journal does not know
+ * of (N4). The refusal is final, since the slave might go on serving with its old members.
+ */
 function refusalOfLostEpoch(
   { lostEpochs = [], view }: State,
   { epoch, clusterId }: Registration,
@@ -141,16 +147,16 @@ const tooFarAhead = ({ lastNumber }: State, { epoch }: Registration): Refusal =>
 });
 
 /**
- * Whether a slave that knows a later epoch has it from a journal that was further than this one (N4). Members that elect
- * their owner are often ahead of the journal. They are never ahead of the founding of their partition. While there is none,
- * the number must not be believed either: anybody could use up all numbers with it.
+ * Whether a slave's later epoch proves this journal outdated (N4). Members that elect their owner are often ahead of
+ * the journal, but never ahead of their partition's founding. Before the founding their epoch must not be adopted
+ * either, or anybody could use up all epochs.
  */
 const isOldCopy = (state: State, { adopted }: Registration): boolean =>
   !traitsOf(state).isSelfGoverned ||
   !isFounded(state.view) ||
   adopted.some(({ partition }) => configurationAt(state, partition).epoch === 0);
 
-/** Has its ports dialled, once per link, even if it registers again meanwhile. */
+/** Has the slave's ports dialled, once per link, even if it registers again meanwhile. */
 function dial(state: State, link: LinkId, message: Registration): void {
   const { dialled } = state.newcomers;
   const others = [...state.view.slaves.values()].filter(
@@ -160,10 +166,10 @@ function dial(state: State, link: LinkId, message: Registration): void {
   dialled.set(link, message);
 }
 
-/** Its ports have been dialled. It is admitted, or told why not, and then it tries again. */
+/** A slave's ports have been dialled. The slave is admitted, or told why not, and then it tries again. */
 export function onDialled(state: State, { link, trouble }: Input & { kind: 'dialled' }): void {
   const message = state.newcomers.dialled.get(link);
-  // Its link has closed meanwhile.
+  // The link has closed meanwhile.
   if (message === undefined) return;
   state.newcomers.dialled.delete(link);
   const refusal =
@@ -203,7 +209,7 @@ function admit(state: State, link: LinkId, message: Registration): void {
 
 function refuse(state: State, link: LinkId, message: Registration, refusal: Refusal): void {
   const { slave, store, damaged, isSalvaged = false } = message;
-  // It has not heard the order. The codec has checked the store's form.
+  // The slave has missed its order to rebuild. The codec has checked the store's form.
   if (damaged !== undefined && !isSalvaged && state.failedStores.has(store as StoreId))
     return orderRebuild(state, link);
   if (refusal.cause === 'other-history' && state.view.slaves.get(slave)?.store === store)
@@ -218,7 +224,7 @@ function sendRefusal(state: State, link: LinkId, message: Registration, refusal:
   state.effects.push({ kind: 'send', link, message: { kind: 'refused', ...told } });
   const address = `${message.host}:${message.port}`;
   const about = { level: 'warn', slave, address, ...(cause && { cause }), ...(brief && { brief }) } as const;
-  // A clone has the id of a slave that is well.
+  // A clone is named by its address, since its id is that of a healthy slave.
   const who = cause === 'clone' ? address : slave;
   if (isFinal) noteSeldom(state, 'refused', phrase`${named(who)} refused: ${why}`, about);
   else if (needsHelp && isNews(state.newcomers, slave, why))
@@ -226,7 +232,7 @@ function sendRefusal(state: State, link: LinkId, message: Registration, refusal:
 }
 
 function noteRegistered(state: State, { slave, host, port, pid }: Registration, isReturn: boolean): void {
-  // For one Redis, the address is the name already.
+  // In the wording for one Redis, the slave's name is already its address.
   const address = variants(`${host}:${port}, `, '');
   const where = phrase`${named(slave)} registered (${address}pid ${pid})`;
   if (isReturn) note(state, 'returned', phrase`${where}: it has returned`, { slave });
@@ -298,7 +304,7 @@ function refusalOfStore(
   };
 }
 
-/** A view with one more slave could not be read by any slave. */
+/** Refuses a new slave if the cluster is full: no slave could read a view with one more. */
 function refusalOfAnother({ view }: State): Refusal | undefined {
   if (view.slaves.size < MEMBERS_MAX) return undefined;
   return {
@@ -314,7 +320,7 @@ function recordOf(state: State, message: Registration): SlaveRecord {
   const { slave: id, boot, host, port, peerPort, readPort, pid, zone, durability } = message;
   const known = state.view.slaves.get(id);
   const isReconnection = known?.boot.nonce === boot.nonce && known.stage !== 'dead';
-  // It has been heard again, so it is no longer suspect.
+  // A reconnecting slave has been heard again, so it is no longer suspect.
   const stage = isReconnection
     ? (next(known.stage, 'heard') ?? known.stage)
     : known?.stage === 'dead'
@@ -337,7 +343,7 @@ function recordOf(state: State, message: Registration): SlaveRecord {
   }; // The codec has checked the store's form.
 }
 
-/** A restart cures nothing. Another store may be on another disk. */
+/** A sickness outlasts a restart, but not a change of store, since the new store may be on another disk. */
 const sicknessIn = (known: SlaveRecord | undefined, { store }: Registration): Pick<SlaveRecord, 'sick'> =>
   known?.sick !== undefined && known.store === store ? { sick: known.sick } : {};
 
@@ -355,7 +361,7 @@ function open(state: State, link: LinkId, message: Registration, isStart: boolea
   const session = {
     link,
     slave,
-    store: store as StoreId, // As above.
+    store: store as StoreId, // The codec has checked its form.
     nonce: boot.nonce,
     program,
     claims: [...message.adopted, ...(message.former ?? [])],
@@ -373,7 +379,10 @@ function open(state: State, link: LinkId, message: Registration, isStart: boolea
   expectHeartbeats(state, session);
 }
 
-/** An earlier leader may have registered this start. Programs of earlier versions do not say when. */
+/**
+ * When the slave first registered after a reboot, perhaps with an earlier leader. Earlier versions do not report that
+ * time.
+ */
 function rebootOf(state: State, message: Registration, isStart: boolean): Instant | undefined {
   const { slave, isSameKernelBoot, registeredForMs = isStart ? 0 : undefined } = message;
   if (isSameKernelBoot) return undefined;
@@ -397,8 +406,7 @@ function doubt(state: State, { slave, store, durability, isSameKernelBoot }: Reg
 }
 
 /**
- * Its record is durable: it is sent the view and the orders that wait for it. Returns false if its link is gone
- * already.
+ * Sends a slave the view and its pending orders, once its record is durable. Returns false if its link is gone already.
  */
 function welcome(state: State, link: LinkId, message: Registration): boolean {
   const { slave } = message;
@@ -433,7 +441,7 @@ function goOnDraining(state: State, { slave, isLeaving }: Registration): void {
   transferLeadership(state, slave);
 }
 
-/** A slave reports that its disk failed. From now on its store is a stranger's (I3). */
+/** A slave reports that its disk failed. From now on its store is distrusted (I3). */
 export function onFailed(state: State, slave: SlaveId, { why }: FromSlave & { kind: 'failed' }): void {
   const store = state.sessions.get(slave)?.store;
   if (store === undefined) return;

@@ -12,9 +12,9 @@ import type { Stage as ListedStage } from '../../common/view.ts';
 export type Stage = ListedStage | 'gone';
 
 /**
- * `settled`: it holds all that the placement gives it. `silent`, `heard`: suspicion begins, and ends. `asked`: it is to
- * be drained. `emptied`: it holds nothing any more. `died`: it was declared dead. `returned`: it registered again.
- * `forgotten`: an operator gave it up.
+ * What can happen to a slave. `settled`: it holds all that the placement gives it. `silent`, `heard`: suspicion begins,
+ * and ends. `asked`: it is to be drained. `emptied`: it holds nothing any more. `died`: it was declared dead.
+ * `returned`: it registered again. `forgotten`: an operator gave it up.
  */
 export type StageChange =
   'settled' | 'silent' | 'heard' | 'asked' | 'emptied' | 'died' | 'returned' | 'forgotten';

@@ -27,7 +27,7 @@ export function onStepDown(state: State, slave: SlaveId): void {
   state.graceEnd = state.now;
 }
 
-/** Whether it steps down, or has done so and is not back. */
+/** Whether the slave is stepping down, or has done so and is not back. */
 export const isStopped = (state: State, slave: SlaveId): boolean =>
   state.stopping.has(slave) || (!isAlive(state, slave) && state.grace.deaths.get(slave)?.count === 0);
 
@@ -62,7 +62,9 @@ function wantedMeanwhile(
   return [...new Set([...staying, ...stopping.slice(-lacking), ...others])];
 }
 
-/** The slaves that must have the partition first, or its writes would wait for their replicas (F9). */
+/**
+ * The spare slaves that must get the partition before a member stops, or it would have too few members for writes (F9).
+ */
 function sparesFor(
   state: State,
   staying: readonly SlaveId[],
@@ -95,7 +97,10 @@ export function tendStopping(state: State): void {
   }
 }
 
-/** A full sync may take minutes, and there is no leadership transfer before it is done. */
+/**
+ * Cancels unwanted grows in the partitions of stopping slaves. A full sync may take minutes, and blocks the leadership
+ * transfer.
+ */
 function dropNeedlessGrows(state: State): void {
   for (const [partition, intention] of state.intentions) {
     if (intention.kind !== 'grow' || state.target[partition]?.includes(intention.learner.slave)) continue;

@@ -15,7 +15,7 @@ import type { Refusal } from './order.ts';
 export const IN_PROGRESS = 'INPROG Failover already in progress';
 export const NO_FOLLOWER = 'NOGOODSLAVE No suitable replica to promote';
 
-/** Each transfer stalls writes for a moment. */
+/** The minimum time between two transfers, since each stalls writes for a moment. */
 const GAP_MS = 1_000;
 
 /** A transfer that has not begun by then is given up. */
@@ -47,7 +47,7 @@ export function withTransfer(state: State, target: Placement): Placement {
   return target;
 }
 
-/** Undefined if no transfer is under way. */
+/** The owner-to-be; undefined if no transfer is under way. */
 function successorOf(state: State): SlaveId | undefined {
   const { transfer, now } = state;
   if (transfer === undefined || transfer.isOver || now >= after(transfer.at, BEGIN_TIMEOUT_MS))

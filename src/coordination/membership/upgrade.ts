@@ -1,13 +1,15 @@
 /**
- * The end of an upgrade: the feature version of the cluster rises when all its servers can do what is new (`common/feature-version.ts`).
+ * Finishes an upgrade: the cluster's feature version rises when all its servers support the new one
+ * (`common/feature-version.ts`).
  *
  *     the last earlier program is gone ─► ten minutes, or an order ─► slaves store the format ─► durable ─► announced
  *
  * The format comes first because an owner's entry in a new form may reach a follower before the announcement does. Killed at that
  * moment, the follower would leave a directory that an earlier version opens, and takes for damaged.
  *
- * Until the format is stored one can go back. From then on earlier programs are refused (`versions.ts`), and the format of the journal keeps
- * them from leading. Nobody goes back from a new cluster, so that begins with what its slaves can.
+ * A downgrade is possible until the format is stored. From then on earlier programs are refused (`versions.ts`), and
+ * the journal's format keeps them from leading. A new cluster has nothing to go back to, so it begins with what its
+ * slaves support.
  */
 import { isFounded } from '../../common/view.ts';
 import type { SlaveId } from '../../common/ids.ts';
@@ -17,10 +19,13 @@ import { after } from '../../common/time.ts';
 import { headChangeOf } from '../reconfiguration/results.ts';
 import { note, sendTo, type State } from '../state.ts';
 
-/** For so long all servers have been upgraded. Whoever finds a fault in the new version can go back meanwhile. */
+/** The upgrade finishes when all servers have run the new version for this long. Until then operators can downgrade. */
 const UPGRADE_MS = 600_000;
 
-/** An order waits so long for the slaves' disks. Its answer then names those slaves, and the upgrade goes on waiting. */
+/**
+ * How long an order waits for the slaves' disks. Its answer then names the slow slaves, and the upgrade goes on
+ * waiting.
+ */
 const ANSWER_MS = 3_000;
 
 /**
@@ -94,7 +99,7 @@ function rise(state: State): void {
   });
 }
 
-/** An operator does not want to wait. The order is answered when that is durable. */
+/** Finishes the upgrade now, on an operator's order. The order is answered when the new feature version is durable. */
 export function finishUpgrade(state: State, request: number): void {
   state.upgrade.orders.set(request, after(state.now, ANSWER_MS));
   if (state.level >= FEATURE_VERSION) answerOrders(state, undefined);

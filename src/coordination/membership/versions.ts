@@ -10,7 +10,7 @@ import type { Registration } from '../../common/message/control.ts';
 import { haveCommon, PROTOCOL } from '../../common/wire/protocol.ts';
 import type { State } from '../state.ts';
 
-/** Of a server, in a cluster whose feature version it does not know (`upgrade.ts`). */
+/** The refusal for a server that does not know the cluster's feature version (`upgrade.ts`). */
 export const TOO_OLD =
   'is too old for this cluster, whose upgrade is finished: start it with the version of the other servers';
 

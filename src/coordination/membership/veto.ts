@@ -15,7 +15,7 @@ import { named, type Phrase, phrase } from '../../common/text/phrase.ts';
 
 const ANSWER_MS = 2_000;
 
-/** Tells the slave. Returns why that cannot be done. */
+/** Sends the veto order to the slave. Returns the reason if it is refused. */
 export function orderVeto(
   state: State,
   request: number,

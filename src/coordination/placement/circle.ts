@@ -30,7 +30,7 @@ export interface Load {
 
 export function circleOf(ring: Ring, slaves: readonly SlaveId[]): Circle {
   const indexOf = new Map(slaves.map((slave, index) => [slave, index]));
-  // The tree keeps them in the order of their tokens.
+  // The tree keeps the virtual nodes in the order of their tokens.
   const vnodes = ring.vnodes.keys;
   return {
     tokens: Float64Array.from(vnodes, ({ token }) => token),

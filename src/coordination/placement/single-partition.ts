@@ -5,7 +5,7 @@
  *     members ─► slaves that had a place ─► those that the ring names ─► the rest        in each group the live ones first
  *
  * Invariants
- *   1. It has as many places as the ring's placement, in as many zones.
+ *   1. The result has as many places as the ring's placement, in as many zones.
  *   2. The owner stays the owner while it is alive and among the slaves.
  *   3. A live member loses its place only to a slave of a zone with fewer members, or if there are too many members.
  */
@@ -16,9 +16,9 @@ export interface SinglePartition {
   readonly slaves: readonly SlaveId[];
   readonly dead: ReadonlySet<SlaveId>;
   readonly zones: ReadonlyMap<SlaveId, string>;
-  /** The owner first. */
+  /** The present members, the owner first. */
   readonly members: readonly SlaveId[];
-  /** Those that had a place so far: learners, and members that are expected back. */
+  /** The slaves that had a place so far: learners, and members that are expected back. */
   readonly placed: readonly SlaveId[];
   /** The ring's placement. */
   readonly ring: readonly SlaveId[];

@@ -67,7 +67,7 @@ interface Round {
   readonly choice: Choice;
   readonly zones: Zones;
   readonly start: number;
-  /** It is the turn of the zones with this many members. */
+  /** Only zones with exactly this many members may get another in this round. */
   readonly round: number;
 }
 

@@ -9,15 +9,15 @@ import type { SlaveReport } from '../../common/message/control.ts';
 
 const PER_SLAVE_MAX = { heal: 32, leave: 16, balance: 1 };
 
-/** Partitions that have no more than this together are copied at the same time. */
+/** Small partitions are copied at the same time, up to this total size. */
 export const TOGETHER_BYTES = 1 << 20;
 
-/** Even empty ones take an entry in the journal and a message each. */
+/** The maximum number of concurrent copies. Even an empty partition takes a journal entry and a message. */
 const TOGETHER_MAX = 128;
 
 type Urgency = 'heal' | 'balance';
 
-/** `isForLeaving`: a slave that holds the partition is leaving. `report`: the owner's last. */
+/** The limit on a slave's concurrent copies. `isForLeaving`: a member is leaving. `report`: the owner's last report. */
 export function mostReplicas(urgency: Urgency, isForLeaving: boolean, report?: SlaveReport): number {
   const usual = PER_SLAVE_MAX[urgency === 'balance' && isForLeaving ? 'leave' : urgency];
   if (report?.ownBytes === undefined) return usual;
@@ -30,7 +30,7 @@ export const urgentFirst = <One extends { readonly urgency: Urgency }>(
 ): readonly One[] =>
   [...steps].sort((a, b) => Number(a.urgency === 'balance') - Number(b.urgency === 'balance'));
 
-/** Counts one more copy under way for these slaves, unless one of them has its most already. */
+/** Counts one more copy under way for these slaves, unless one of them is at its limit already. */
 export function reserve(busy: Map<SlaveId, number>, slaves: readonly SlaveId[], most: number): boolean {
   if (slaves.some((slave) => (busy.get(slave) ?? 0) >= most)) return false;
   for (const slave of slaves) busy.set(slave, (busy.get(slave) ?? 0) + 1);

@@ -1,5 +1,5 @@
 /**
- * The director: carries out the planner's steps. The number of a step is journaled before anybody hears of it.
+ * The director: carries out the planner's steps. The number (epoch) of a step is journaled before anybody hears of it.
  *
  *     fence    intention ─► durable ─► … (`fencing.ts`) ─► result ─► durable ─► announced
  *     grow     intention ─► durable ─► order to the owner ─► it has adopted ─► result ─► durable ─► announced
@@ -100,8 +100,8 @@ function situationOf(state: State): Situation {
 }
 
 /**
- * A partition rests until some time has passed and a member that the journal names can answer. Asking earlier is
- * useless.
+ * The partitions whose failed fence is not retried yet. A retry is useless until some time has passed, and a member
+ * that the journal names can answer.
  */
 function restingOf(state: State): ReadonlySet<Partition> {
   const resting = new Set<Partition>();
@@ -113,9 +113,8 @@ function restingOf(state: State): ReadonlySet<Partition> {
 }
 
 /**
- * Which slaves must give way to which, where two cannot reach each other. It is the one in worse health,
- * or else the one that is cut off from more slaves, or is more suspect, or about which more complain, or else the one with
- * the later name.
+ * Which slave must give way where two cannot reach each other. The criteria, in order: worse health, cut off from more
+ * slaves, more suspect, more complaints against it, the later name.
  */
 function yielding(state: State): ReadonlyMap<SlaveId, ReadonlySet<SlaveId>> {
   const heard = complaints(state.tally, state.now);
@@ -203,7 +202,7 @@ const liveMember = (state: State, slave: SlaveId): Member | undefined => {
 };
 
 function found(state: State, steps: readonly (Step & { kind: 'found' })[]): void {
-  // While nobody is there, it is not known either what the first owners can (`membership/upgrade.ts`).
+  // Without a registered slave, the feature version of the first owners is not known (`membership/upgrade.ts`).
   if (steps.length === 0 || state.sessions.size === 0) return;
   const number = nextNumber(state);
   conclude(
@@ -270,7 +269,7 @@ export function orderGrow(state: State, partition: Partition): void {
   const intention = state.intentions.get(partition);
   const grow = state.grows.get(partition);
   if (intention?.kind !== 'grow' || grow?.epoch !== intention.epoch) return;
-  // Not before the number is durable. Otherwise a crash could give the same number to something else (N1).
+  // Send no order before its epoch is durable. Otherwise a crash could give the same epoch to something else (N1).
   if (intention.epoch > state.durableNumber) return;
   const { epoch: base, members, ownerNonce } = configurationAt(state, partition);
   const owner = members[0];

@@ -1,5 +1,5 @@
 /**
- * When a fence has its answers, and still must not end: the members that it would remove may be all that has the data.
+ * Holds back a fence that has its answers, because the members that it would remove may be the only ones with the data.
  *
  * They stay members, and are asked when they register again. One that an operator has forgotten, or that has come back with
  * another store, is not waited for.
@@ -25,7 +25,7 @@ export function holdOf(state: State, round: FenceRound, result: Configuration): 
   return leftMs > 0 ? { reason: 'rebooted', ...who, leftMs } : undefined;
 }
 
-/** For the status: those of all partitions, where equal ones count together. */
+/** The holds of all partitions, for the status. Equal ones are merged and counted. */
 export function holdsOf({ fences }: State): readonly Hold[] {
   const holds = new Map<string, Hold>();
   for (const { hold } of fences.values()) {
@@ -36,7 +36,7 @@ export function holdsOf({ fences }: State): readonly Hold[] {
   return [...holds.values()].slice(0, HOLDS_MAX);
 }
 
-/** Those that would be removed, and could return with their data. */
+/** The members that the fence would remove, and that could return with their data. */
 const removedBy = (
   { view, failedStores }: State,
   { intention }: FenceRound,

@@ -38,7 +38,9 @@ import { invariant } from '../../common/invariant.ts';
 
 /** How long an owner may finish its writes before a leadership transfer. */
 const QUIESCE_FIRST_MS = 250;
-/** How much longer it may take while all members are heard. If they are slow, new writes would be slow as well. */
+/**
+ * How much longer the owner may take while all members are heard. If they are slow, new writes would be slow as well.
+ */
 const QUIESCE_MORE_MS = 1_000;
 
 /** How much longer to wait for a member that is slow but alive. */

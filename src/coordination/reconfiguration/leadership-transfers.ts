@@ -41,7 +41,7 @@ export function nextBatch(state: State, due: readonly Fence[]): readonly Fence[]
   return batch.slice(0, batchSizeOf(state, oneIn));
 }
 
-/** A cluster that holds next to nothing takes the largest batches: there the rounds are all that healing costs. */
+/** A nearly empty cluster takes the largest batches, since its healing time depends only on the number of rounds. */
 export function batchSizeOf(state: State, oneIn: number): number {
   const reports = [...state.sessions.values()].map(({ report }) => report);
   const bytes = reports.reduce((sum, report) => sum + (report?.ownBytes ?? Infinity), 0);

@@ -8,7 +8,10 @@ export function unableToLearn(state: State): ReadonlySet<SlaveId> {
   return new Set([...unable.map(({ slave }) => slave), ...avoidedIn(state)]);
 }
 
-/** One whose heartbeats are lost would be a member for a moment, and then hold up all writes until it is declared dead. */
+/**
+ * A slave whose heartbeats are lost would be a member for a moment, and then hold up all writes until it is declared
+ * dead.
+ */
 const isUnable = ({ newcomers, view }: State, { slave, report, damaged }: Session): boolean =>
   report?.isLowOnSpace === true ||
   damaged !== undefined ||

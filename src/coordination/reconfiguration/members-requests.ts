@@ -41,7 +41,9 @@ export function sendMembersRequests(state: State, steps: readonly MembersRequest
   for (const [owner, partitions] of letters) sendTo(state, owner, { kind: 'wish', partitions });
 }
 
-/** Forgets the requests that are fulfilled or have changed, and returns what tells owners to stop copying. */
+/**
+ * Forgets the requests that are fulfilled or have changed, and returns the requests that tell owners to stop copying.
+ */
 function takeBack(
   state: State,
   steps: readonly MembersRequestStep[],
@@ -104,9 +106,9 @@ export function onElected(state: State, items: readonly HeldPartition[]): void {
   for (const item of items) {
     const { partition, configuration } = item;
     const known = configurationAt(state, partition);
-    // What an earlier owner has said may arrive behind the news of a later one.
+    // An earlier owner's message may arrive after that of a later one.
     if (configuration.epoch < Math.max(known.epoch, state.serving.get(partition) ?? 0)) continue;
-    // A result is on its way to the journal. What is newer must come behind it.
+    // A result is on its way to the journal, so a newer one must wait until that is durable.
     if (state.concluding.has(partition)) later.push(item);
     else if (configuration.epoch > known.epoch) {
       results.set(partition, configuration);
@@ -127,8 +129,8 @@ export function onElected(state: State, items: readonly HeldPartition[]): void {
 }
 
 /**
- * A partition was closed because its owner was taken for dead, or too many members were. If the owner is back and was
- * not replaced, nobody opens the partition anew.
+ * Marks partitions as open again that were closed because their owner, or too many members, were taken for dead. An
+ * owner that is back and was not replaced sends no new report of opening.
  */
 export function reopen(state: State): void {
   for (const partition of state.closed.keys()) {

@@ -4,20 +4,21 @@
  *     ── epoch 5 ──┬── epoch 6 ──── epoch 8 ──►                             the first history, which only B still has
  *                  └─ A is put back ─────────── epoch 6 ──── epoch 9 ──►    the second, which the journal knows
  *
- * An *opening* divides all that is ever committed in its history: what has an earlier epoch is in the log with which the owner
- * began. An elected owner also begins with an entry, and what has the same epoch or a later one comes behind that, where the
- * partition's clock has reached its stamp. A committed entry that does not fit is of another history. No entry of this one is ever
- * taken for that, however old it is. A fence logs no entry, and `past-owners.ts` takes the place of the stamp.
+ * An *opening* is the moment at which an owner begins to serve. Every committed entry of an earlier epoch is in the log
+ * with which that owner began. An elected owner also logs a first entry, and no entry of the same or a later epoch has
+ * an older timestamp. A committed entry that breaks these rules is of another history; an entry of this history never
+ * does, however old it is. A fence logs no entry, so `past-owners.ts` takes the place of the timestamp.
  *
- * Both histories may use the same epochs and sequence numbers, and the second may grow longer. But it began with less, so its first
- * opening convicts the first history. That opening follows a start, or the member with the first history is away at it.
+ * Both histories may use the same epochs and sequence numbers, and the second may grow longer. But it began with a
+ * shorter log, so its first opening exposes the first history. That opening follows a restart, or is missed by the
+ * member with the first history.
  */
 import type { Epoch, StoreId } from '../../common/ids.ts';
 import type { HeldPartition, LogEnd, Opening, StampedEntry } from '../../common/message/control.ts';
 import { type Configuration, ELECTIONS_MAX } from '../../common/view.ts';
 
 export interface PastOpenings {
-  /** The openings, also those of fences. Oldest first. */
+  /** The openings of both elections and fences, oldest first. */
   readonly elections?: readonly PastOpening[] | undefined;
   /** The nonces of the members' starts, as they were last seen at an opening. */
   readonly starts?: Readonly<Record<StoreId, string>> | undefined;
@@ -46,7 +47,10 @@ interface Opened extends HeldPartition, Pick<PastOpening, 'wholeSince' | 'endEpo
   readonly formerMembers?: readonly StoreId[];
 }
 
-/** `startOf`: the nonce with which that store is registered; undefined if it is away. `startsMax`: so many that follow a start are kept. */
+/**
+ * Adds an opening. `startOf`: the nonce with which a store is registered; undefined if it is away. `startsMax`: how
+ * many openings that follow a start are kept.
+ */
 export function withOpening(
   { elections: earlier = [], starts: known = {} }: PastOpenings,
   { configuration, committed: endSeq, endEpoch, opening, wholeSince, formerMembers = [] }: Opened,
@@ -61,7 +65,8 @@ export function withOpening(
     if (start !== undefined) starts[store] = start;
   }
   const followsStart = members.some(({ store }) => starts[store] !== known[store]);
-  // A shorter or older log convicts more, so those who are away are named again if the members were put back.
+  // A shorter or older log exposes more foreign entries. So after a rollback, the new opening lists the absent stores
+  // again.
   const convictsAsMuch = (one: PastOpening): boolean =>
     one.endSeq <= endSeq && (one.endEpoch ?? 0) <= (endEpoch ?? epoch);
   const missing = new Set(missedIn(earlier.filter(convictsAsMuch)));

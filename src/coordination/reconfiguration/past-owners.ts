@@ -19,19 +19,22 @@ export interface PastOwners {
   readonly list: readonly Tenure[];
 }
 
-/** From the first epoch of one start as the owner to its last. Others may have been the owner in between. */
+/**
+ * The span from the first to the last epoch in which one start was the owner. Others may have been the owner in
+ * between.
+ */
 interface Tenure {
   readonly nonce: string;
   readonly from: Epoch;
-  /** The wall clock of the leader that has made it the owner; 0 if that is not known. */
+  /** The leader's wall clock when this start became the owner; 0 if that is not known. */
   readonly at: number;
-  /** The epoch of its successor. */
+  /** The epoch at which the next owner took over. */
   readonly until?: Epoch | undefined;
 }
 
 /**
- * A fence has turned the configuration `before` into `result`, at this time of the wall clock. `keptMax`: so many starts are kept.
- * Transfers back and forth between running slaves add none.
+ * Records that a fence has turned the configuration `before` into `result`, at the wall time `at`. At most `keptMax`
+ * starts are kept. Transfers back and forth between running slaves add none.
  */
 export function withOwner(
   past: PastOwners | undefined,
@@ -39,7 +42,7 @@ export function withOwner(
   at: number,
   keptMax: number,
 ): PastOwners {
-  // A member that has returned in time brings in a past that the journal does not know.
+  // Start the list anew if a returning member has brought in a configuration whose owner is not the last known one.
   const { since, list: known } =
     past?.list.at(-1)?.nonce === before.ownerNonce ? past : beginningWith(before);
   const { ownerNonce: nonce, epoch } = result;
@@ -62,6 +65,8 @@ export function hasUnknownOwner({ epoch, ownerNonce }: Configuration, past: Past
   );
 }
 
-/** Whether its last entry was written before an owner of this history began, although its epoch says otherwise. */
+/**
+ * Whether the claim's last entry was written before an owner of this history began, although its epoch says otherwise.
+ */
 export const predatesOwner = ({ last }: HeldPartition, past: PastOwners | undefined): boolean =>
   last !== undefined && (past?.list ?? []).some(({ from, at }) => last.epoch >= from && last.stamp < at);

@@ -13,9 +13,9 @@ import { type PastOwners, withOwner } from './past-owners.ts';
 
 export interface Removal {
   readonly store: StoreId;
-  /** Of the fence that has removed it. */
+  /** The epoch of the fence that removed the member. */
   readonly epoch: Epoch;
-  /** The epoch and the number of members of the newest configuration before that. */
+  /** The epoch and the number of members of the newest configuration before the removal. */
   readonly known: Epoch;
   readonly size: number;
   /** Where the best log ended. Only versions that keep no openings of fences have written it. */
@@ -23,12 +23,12 @@ export interface Removal {
 }
 
 export interface Removals extends PastOpenings {
-  /** The list has all that were members of this epoch or a later one, and are none now. Earlier versions keep no list. */
+  /** The list has every former member of this epoch or a later one. Earlier versions keep no list. */
   readonly since: Epoch;
   /** Oldest first. */
   readonly list: readonly Removal[];
   readonly owners?: PastOwners | undefined;
-  /** No later fence can have dropped committed entries, as one may with `--durability os`. */
+  /** No fence after this epoch can have dropped committed entries, as one may with `--durability os`. */
   readonly wholeSince?: Epoch | undefined;
 }
 
@@ -38,9 +38,9 @@ export interface FenceOutcome {
   /** The newest configuration that the members who stay know. */
   readonly before: Configuration;
   readonly result: Configuration;
-  /** Where the longest of their logs ends. Undefined if each of them may have lost entries. */
+  /** Where the longest log of the remaining members ends. Undefined if each of them may have lost entries. */
   readonly endSeq: number | undefined;
-  /** Where the best of their logs ends, which all of them take over (F4). */
+  /** Where the best log of the remaining members ends. All of them adopt that log (F4). */
   readonly best: LogEnd;
   /** The leader's wall clock. */
   readonly at: number;
@@ -48,7 +48,10 @@ export interface FenceOutcome {
 
 const REMOVALS_MAX = 16;
 
-/** A failover writes the past of each partition that it touches, so all partitions share this many openings that follow a start. */
+/**
+ * How many openings that follow a start are kept for all partitions together, since a failover rewrites each one's
+ * past.
+ */
 const STARTS_IN_ALL = 512;
 
 /** `starts`: the nonces with which the stores are registered. `partitions`: how many the cluster has. */
@@ -88,13 +91,13 @@ export function pastAfter(
   };
 }
 
-/** When this configuration comes into force, and these members are removed by it. */
+/** The removals once `result` is in force, which removes the members in `removed`. */
 export function removalsAfter(
   before: Removals | undefined,
   result: Configuration,
   removed: readonly Removal[],
 ): Removals {
-  // Those who have lost their place by a forfeit may have anything.
+  // A forfeit starts the list anew, since nothing is known of what the members before it hold.
   if (before === undefined || result.since === result.epoch)
     return { since: result.epoch, list: removed, wholeSince: result.epoch };
   const isOutdated = ({ store }: Removal): boolean =>
@@ -108,7 +111,9 @@ export function removalsAfter(
   };
 }
 
-/** For a store that is no member of `ours`, and that no intention names. False if it cannot be told. */
+/**
+ * Whether a claim is of another history; false if unknown. The store must be no member, and not named by an intention.
+ */
 export function isOfOtherHistory(
   { configuration: theirs, committed = 0 }: HeldPartition,
   store: StoreId,

@@ -77,7 +77,7 @@ function excluded(situation: Situation, partition: Partition, live: readonly Mem
   const { view, avoided, replicasToWrite } = situation;
   const sound =
     avoided.size === 0 ? 0 : slaves.filter((slave) => !gone.has(slave) && !avoided.has(slave)).length;
-  // One that is merely slow stays until enough others have the partition (U4).
+  // A member that is merely slow stays until enough others have the partition (U4).
   for (const slave of sound === 0 ? [] : slaves.filter((one) => avoided.has(one)))
     if (sound >= soundMinOf(view, replicasToWrite) || isBlocking(view.slaves.get(slave)?.sick))
       gone.add(slave);

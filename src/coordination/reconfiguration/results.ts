@@ -38,7 +38,10 @@ export const headChangeOf = (state: State): ReturnType<typeof headChange> =>
     level: state.level,
   });
 
-/** Journals new configurations. When they are durable, they enter the view and are announced. `pasts`: after fences. */
+/**
+ * Journals new configurations. When they are durable, they enter the view and are announced. `pasts`: the partitions'
+ * updated histories, if the results come from fences.
+ */
 export function conclude(
   state: State,
   results: ReadonlyMap<Partition, Configuration>,

@@ -63,7 +63,7 @@ function membersRequestFor(situation: Situation, partition: Partition, present: 
   const wanted = situation.target[partition] ?? [];
   const unfit = situation.unfit.get(partition);
   const behind = members.find(({ slave }) => unfit?.has(slave) && slave !== owner.slave);
-  // It can follow again only when everything has been copied to it.
+  // An unfit member is removed, since it can follow again only after a full sync.
   if (behind !== undefined) return { goes: behind };
   const dead = members.filter((member) => !live.includes(member));
   const comes = newcomer(situation, present, wanted);
@@ -81,7 +81,7 @@ function membersRequestFor(situation: Situation, partition: Partition, present: 
   return goes && { goes };
 }
 
-/** How long a list may be with dead members in it. */
+/** The maximum number of members, dead ones included. */
 const listMax = ({ view }: Situation, wanted: readonly SlaveId[]): number =>
   Math.max(wanted.length, view.settings.replicas);
 

@@ -86,7 +86,7 @@ export function memberOf({ view, alive }: Situation, slave: SlaveId): Member | u
   return record !== undefined && alive.has(slave) ? { slave, store: record.store } : undefined;
 }
 
-/** Alive, and with the store that the configuration names. With another store the slave is a stranger (N3). */
+/** Whether a member is alive, with the store that the configuration names. With another store it is a stranger (N3). */
 export const isLive = ({ view, alive }: Situation, { slave, store }: Member): boolean =>
   alive.has(slave) && view.slaves.get(slave)?.store === store;
 

@@ -77,7 +77,7 @@ function aimAt(state: State, slaves: readonly SlaveId[]): void {
 const areSame = (a: RingLayout['zones'], b: RingLayout['zones']): boolean =>
   a.size === b.size && [...a].every(([slave, zone]) => b.get(slave) === zone);
 
-const ONLY = 0 as Partition; // Every cluster has it.
+const ONLY = 0 as Partition; // Every cluster has partition 0.
 
 function placeSingle(state: State, slaves: readonly SlaveId[]): Placement {
   const { view, layout, placed, placement } = state;

@@ -4,14 +4,14 @@ import { durationText } from '../../common/text/amounts.ts';
 import { archiveChange, backupChange } from '../journal.ts';
 import { note, type State } from '../state.ts';
 
-/** Archivers report every few seconds. The first report of each such period is journaled. */
+/** Archivers report every few seconds. Only the first report in each period of this length is journaled. */
 const JOURNAL_MS = 60_000;
 
-/** A second archiver covers a gap if it has come so much further, and to so lately. */
+/** Another archiver covers a gap if it has come `COVERED_MS` further, and to within `FRESH_MS` of now. */
 const COVERED_MS = 5_000;
 const FRESH_MS = 20_000;
 
-/** It is shown once it is durable. */
+/** Journals the time of a finished backup. The status shows it once it is durable. */
 export function noteBackup(state: State): undefined {
   const at = Math.floor(state.wall);
   state.changes.push(backupChange(at));
@@ -34,7 +34,7 @@ export function noteArchive(state: State, report: ArchiveReport | undefined): un
 const periodOf = (archive: ArchiveStatus | undefined): number | undefined =>
   archive && Math.floor(archive.reportedAt / JOURNAL_MS);
 
-/** How far an archiver had come itself. One that has lost everything says that by its gap. */
+/** How far this archiver has come. If it has lost everything, the start of its gap tells. */
 const reachOf = ({ upTo, gap }: ArchiveReport): number => upTo || (gap?.from ?? 0);
 
 function merged(before: ArchiveStatus | undefined, report: ArchiveReport, now: number): ArchiveStatus {

@@ -16,7 +16,7 @@ import type { ClusterEvent } from '../../common/message/admin.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { eventChange, eventRemoval } from '../journal.ts';
 
-/** Days of a quiet cluster, or the last half hour of a troubled one. Takes some hundred kilobytes. */
+/** Enough events for days of a quiet cluster, or half an hour of a troubled one. They take a few hundred kilobytes. */
 export const EVENTS_MAX = 1_000;
 
 export interface Chronicle {

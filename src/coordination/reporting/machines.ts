@@ -12,13 +12,13 @@ import type { View } from '../../common/view.ts';
 
 /** What a coordination server knows of a program: of itself, of another one, or of a slave. */
 export interface Contact {
-  /** The same text for all programs at one address. */
+  /** Identifies the machine: all programs at one address have the same value. */
   readonly host: string;
-  /** Its directory that keeps the journal, or could. */
+  /** The program's directory that keeps the journal, or could. */
   readonly voter: StoreId | undefined;
-  /** It is connected, and has answered if it was asked. */
+  /** Whether the program is connected, and has answered if it was asked. */
   readonly isHeard: boolean;
-  /** Its directory has every change of the journal. */
+  /** Whether the program's directory has every change of the journal. */
   readonly isUpToDate: boolean;
   readonly usage?: Usage | undefined;
 }
@@ -72,7 +72,7 @@ export function machinesOf(view: View, { servers, slaves }: Contacts): readonly 
     });
   }
   for (const server of servers.filter(({ beside }) => beside === undefined)) {
-    // A `piazza-server` that was never heard has no other host than its address.
+    // For a `piazza-server` that was never heard, `host` is just its listed address.
     const address = server.host === server.address ? clientAddressOf(server, machines[0]) : undefined;
     const machine =
       address === undefined ? at(server.host) : add(server.host, { address, servers: [], slaves: [] });
@@ -82,7 +82,10 @@ export function machinesOf(view: View, { servers, slaves }: Contacts): readonly 
   return machines.sort((a, b) => compareNames(a.address, b.address));
 }
 
-/** A `piazza-server` whose slave is not listed is named as `--servers` lists it. Its ports are as far apart as the other's. */
+/**
+ * The client address, as `--servers` lists it, of a `piazza-server` whose slave is not in the view. Its ports are
+ * assumed to be as far apart as those of the machine `other`.
+ */
 function clientAddressOf({ address }: ServerContact, other: Machine | undefined): string | undefined {
   const sibling = other?.servers[0];
   if (other === undefined || sibling?.beside === undefined) return undefined;
@@ -92,7 +95,7 @@ function clientAddressOf({ address }: ServerContact, other: Machine | undefined)
 
 const portIn = (address: string): number => Number(/\d+$/.exec(address)?.[0]);
 
-/** The zones that its programs name: one at most, unless somebody has made a mistake. */
+/** The zones that a machine's programs name: one at most, unless somebody has made a mistake. */
 export function zonesAt(view: View, { servers, slaves }: Machine): readonly string[] {
   const programs = [...servers, ...slaves.map((slave) => view.slaves.get(slave))];
   return [...new Set(programs.flatMap((program) => program?.zone ?? []))].sort(compareNames);
@@ -100,7 +103,7 @@ export function zonesAt(view: View, { servers, slaves }: Machine): readonly stri
 
 /** What is lost together: a machine, or all machines of a zone. */
 export interface FailureDomain extends Pick<Machine, 'servers' | 'slaves'> {
-  /** For people. */
+  /** The name in messages for operators. */
   readonly name: string;
 }
 

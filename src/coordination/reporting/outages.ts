@@ -28,7 +28,7 @@ export function closeAllOf(state: State, owner: SlaveId, since: Instant): void {
   });
 }
 
-/** Whether its owner still answers reads. */
+/** Whether the owner of a closed partition still answers reads. */
 export function isRead(state: State, partition: Partition, { reader }: Closing): boolean {
   const { members, ownerNonce } = configurationAt(state, partition);
   const session = members[0] && state.sessions.get(members[0].slave);

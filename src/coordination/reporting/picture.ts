@@ -38,7 +38,7 @@ export function pictureOf(state: State, at: number): Picture {
     settings: { partitions, replicas, replication, heartbeatMs, windowMs, promiseMs },
     head: headOf(state),
     slaves: [...state.view.slaves.values()].map((record) => slaveOf(state, record, at)),
-    rows: state.view.configurations.map((_, partition) => rowAt(state, partition as Partition)), // An index of them.
+    rows: state.view.configurations.map((_, partition) => rowAt(state, partition as Partition)), // An index is a partition.
     events: eventsSince(state.chronicle, 0).slice(-EVENTS_SHOWN),
   };
 }
@@ -68,12 +68,12 @@ function slaveOf(state: State, record: SlaveRecord, at: number): PictureSlave {
     ownKeys: report?.ownKeys ?? 0,
     previousKeys: report?.previousKeys ?? 0,
     ...(report?.isLowOnSpace === true ? { isLowOnSpace: true } : {}),
-    // In whole seconds, so that it does not seem to change.
+    // Rounded to whole seconds, so that the time does not differ at every look.
     ...(backIn > 0 ? { backAt: 1_000 * Math.round((at + backIn) / 1_000) } : {}),
   };
 }
 
-/** How long a slave that has returned must still wait for the partitions that it will own again; 0: it has them. */
+/** How long a slave that has returned must still wait for the partitions that it will own again; 0 if it has them. */
 function waitsForMs({ grace, now, placement, target }: State, slave: SlaveId): number {
   const leftMs = (grace.returned.get(slave) ?? now) - now;
   const lacks = (): boolean =>
@@ -126,7 +126,7 @@ export class PictureChanges {
   #view: View | undefined;
   #target: State['target'] = [];
   #serving = 0;
-  /** At the last look some partition was not as it should be, so the next look must not be a short one. */
+  /** Whether some partition was unsettled at the last look. If so, the next look must compare all rows. */
   #isBusy = true;
   #rows: readonly SeenRow[] = [];
   readonly #slaves = new Map<string, SeenSlave>();
@@ -136,7 +136,7 @@ export class PictureChanges {
   #window = 0;
   readonly #heard = new Map<string, number>();
 
-  /** What is different from the last look; undefined: nothing. The first look finds everything. */
+  /** What has changed since the last look; undefined if nothing has. The first look returns everything. */
   look(state: State, at: number): PictureChange | undefined {
     const change: PictureChange = {
       at,

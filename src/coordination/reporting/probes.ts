@@ -6,7 +6,8 @@
  *
  * The status also says whether it is safe to lose a zone. No probe depends on that (Z5).
  *
- * Only who is heard counts, for replicas and for votes. How fresh that knowledge is, is up to the caller (`io/probes.ts`).
+ * Only processes that are heard count as replicas and votes. The caller (`io/probes.ts`) decides how fresh that
+ * knowledge is.
  */
 import { isLoading } from '../../common/dump-load.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
@@ -42,7 +43,7 @@ import {
   variants,
 } from '../../common/text/phrase.ts';
 
-/** Others that are down are only counted. */
+/** The maximum number of down processes that are named. The rest are only counted. */
 const DOWN_SHOWN_MAX = 4;
 
 const NO_QUORUM = 'the metadata log would have no quorum';
@@ -61,8 +62,8 @@ export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): P
 }
 
 /**
- * Its clients' commands may not reach the owner, and no other machine must be stopped beside it. If no other is sound, clients need
- * this one.
+ * A machine with a blocking sickness is not ready: its clients' commands may not reach the owner, and no other machine
+ * may be stopped meanwhile. It stays ready if no machine is sound, since clients then need it.
  */
 function whyCutOff({ view }: State, slave: SlaveId): Phrase | undefined {
   const sick = view.slaves.get(slave)?.sick;
@@ -72,7 +73,7 @@ function whyCutOff({ view }: State, slave: SlaveId): Phrase | undefined {
   return sick && isBlocking(sick) && isAnySound ? sicknessPhrase(namedSlave(slave), sick) : undefined;
 }
 
-/** Without an `asker`, this is about the cluster alone. */
+/** Why it is not safe to lose a machine. Without an `asker`, only the cluster as a whole is judged. */
 export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): Phrase | undefined {
   const machines = machinesOf(state.view, contacts);
   const own = machines.find(({ servers }) => asker && servers.some(({ voter }) => voter === asker));
@@ -89,7 +90,7 @@ export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): P
   return why && phrase`${why}${downPhrase(state, contacts)}`;
 }
 
-/** The same for the loss of all machines of any one zone (Z4). */
+/** Why it is not safe to lose all machines of any one zone (Z4). */
 export function whyNotZoneSafe(state: State, contacts: Contacts): Phrase | undefined {
   const machines = machinesOf(state.view, contacts);
   const zones = zoneDomainsOf(state.view, machines);
@@ -142,7 +143,7 @@ const whySick = ({ view }: State): Phrase | undefined =>
     sick === undefined || stage === 'dead' ? undefined : sicknessPhrase(namedSlave(id), sick),
   );
 
-/** Somebody is just coming or going, and the cluster has not drawn its conclusions yet. */
+/** Names a process that is just coming or going, while the cluster has not reacted yet. */
 function whyInDoubt(state: State, contacts: Contacts): Phrase | undefined {
   const running = contacts.servers.filter((server) => server.state !== 'down');
   const alive = [...state.view.slaves.keys()].filter((slave) => isAlive(state, slave));
@@ -220,7 +221,7 @@ function whyIndexing(state: State): Phrase | undefined {
   });
 }
 
-/** What the cluster would lack without one of these. */
+/** What the cluster would lack if one of the failure domains were lost. */
 function whyNeeded(state: State, contacts: Contacts, domains: readonly FailureDomain[]): Phrase | undefined {
   const losses = lossesOf(state, domains);
   return firstOf(domains, (domain) => {
@@ -233,7 +234,7 @@ function whyNeeded(state: State, contacts: Contacts, domains: readonly FailureDo
   });
 }
 
-/** How many partitions would be lost with each. One pass, because each status asks for it. */
+/** How many partitions would be lost with each failure domain. Computed in one pass, because every status needs it. */
 function lossesOf(
   state: State,
   domains: readonly FailureDomain[],
@@ -246,7 +247,7 @@ function lossesOf(
     const places = holdersOf(state, configuration, index).map((slave) => placeOf.get(slave));
     const tooFew = traitsOf(state).isMajorityEnough ? configuration.members.length / 2 : 0;
     const distinct = new Set(places);
-    // Each holder has a place of its own, so the loss of any one leaves all others.
+    // Each holder is in a different domain, so the loss of any one leaves all others.
     if (distinct.size === places.length && places.length - 1 > tooFew) return;
     for (const lost of distinct)
       if (places.filter((place) => place !== lost).length <= tooFew)
@@ -272,7 +273,10 @@ function lackOfLeader({ servers, slaves, lists }: Contacts, lost: FailureDomain)
   return areMajority(lists, (voter) => voters.has(voter)) ? undefined : NO_QUORUM;
 }
 
-/** The likely cause of whatever is the matter. Programs that `worded` gives one name are listed once. */
+/**
+ * Lists the programs that are down, as the likely cause of a failed probe. Those to which `worded` gives one name
+ * appear once.
+ */
 export function downText({ view }: State, { servers }: Contacts, worded = ringText): string {
   const down = [
     ...servers.flatMap(({ address, state }) => (state === 'down' ? [named(serverName(address))] : [])),
@@ -297,7 +301,7 @@ function holdersOf(state: State, { members }: Configuration, index: number): rea
 
 /** An owner that has restarted has opened nothing, even before its fence is planned. */
 function isOpen(state: State, { members: [owner], ownerNonce }: Configuration, index: number): boolean {
-  const partition = index as Partition; // As above.
+  const partition = index as Partition; // An index of configurations is a partition.
   const isSameStart = owner !== undefined && state.sessions.get(owner.slave)?.nonce === ownerNonce;
   return isSameStart && state.serving.has(partition) && !state.closed.has(partition);
 }

@@ -16,7 +16,7 @@ const KEPT_MS = 15 * MINUTE_MS;
 export const RECORDING_BYTES_MAX = 4 * 1024 * 1024;
 const PART_BYTES_MAX = RECORDING_BYTES_MAX / 8;
 
-/** A message as JSON, for those who may read events and for the others. */
+/** A message as JSON, in two editions: for visitors who may read events, and for those who may not. */
 export interface Message {
   readonly whole: string;
   readonly withoutEvents: string;

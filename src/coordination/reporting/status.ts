@@ -47,7 +47,7 @@ const MEANING: Readonly<Record<ClusterState, string>> = {
   unavailable: 'some partitions have no live, complete replica',
 };
 
-/** For the event of a change of state. It will be read later, so it says what began then. */
+/** The text of the event for a change of state. It will be read later, so it says what began at that moment. */
 export function newsOf({ closed, view }: State, state: ClusterState): string {
   if (state !== 'healing' || closed.size === 0) return MEANING[state];
   return `${closed.size} of ${view.settings.partitions} partitions take no writes for now`;
@@ -194,7 +194,7 @@ interface Held {
   previous: number;
 }
 
-/** One pass for all slaves. What a slave held with an earlier store does not count. */
+/** Counts the partitions of all slaves in one pass. What a slave held with an earlier store does not count. */
 function heldOf({ slaves, configurations }: View): ReadonlyMap<SlaveId, Held> {
   const held = new Map<SlaveId, Held>([...slaves.keys()].map((id) => [id, { own: 0, previous: 0 }]));
   for (const { members } of configurations) {
@@ -208,7 +208,9 @@ function heldOf({ slaves, configurations }: View): ReadonlyMap<SlaveId, Held> {
   return held;
 }
 
-/** Undefined unless the reports fit the view. Otherwise a partition would be left out, or counted at two owners. */
+/**
+ * The total number of keys. Undefined unless the reports fit the view, or a partition would be missed or counted twice.
+ */
 function keysOf({ view, sessions }: State, held: ReadonlyMap<SlaveId, Held>): number | undefined {
   let keys = 0;
   let partitions = 0;

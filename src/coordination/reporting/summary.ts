@@ -17,7 +17,7 @@ import { joined, named, partitionsPhrase, type Phrase, phrase, variants } from '
 
 /** A sum is reported when nothing has been added to it for this long. */
 const QUIET_MS = 500;
-/** It is also reported when it is this old. */
+/** A sum is reported at this age, even if it is still growing. */
 const SUM_MS_MAX = 2_000;
 
 interface Addend {

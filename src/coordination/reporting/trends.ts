@@ -6,7 +6,7 @@ import type { Trend } from '../../status/picture.ts';
 import { processReportsOf } from '../../common/message/process-reports.ts';
 import type { Usage } from '../../common/message/usage.ts';
 
-/** Reports and looks do not keep step, so a rate is taken over several. */
+/** Reports and looks are not synchronised, so a rate is taken over several looks. */
 const LOOKS_KEPT = 6;
 
 const MIB = 1_048_576;
@@ -16,7 +16,7 @@ interface Look {
   readonly usages: ReadonlyMap<string, Usage>;
 }
 
-/** Of one process. */
+/** Two reports of the same process. */
 type Pair = readonly [before: Usage, now: Usage];
 
 export class Trends {
@@ -53,14 +53,17 @@ export class Trends {
 
 const sumOf = (counts: readonly number[]): number => counts.reduce((sum, count) => sum + count, 0);
 
-/** A count falls when its process restarts, or is told to reset it. */
+/** The total increase of a counter. Decreases are ignored: they come from a restart or a reset. */
 const growthOf = (pairs: readonly Pair[], countOf: (usage: Usage) => number | undefined): number =>
   sumOf(pairs.map(([before, now]) => Math.max(0, (countOf(now) ?? 0) - (countOf(before) ?? 0))));
 
 const errorsOf = ({ errors }: Usage): number =>
   sumOf(errors.flatMap(({ name, count }) => (ROUTINE.includes(name) ? [] : count)));
 
-/** The upper bound of its bucket; the last bucket has none, and counts as twice the one before. */
+/**
+ * The p99 write latency, as the upper bound of its bucket. The last bucket has none, and counts as twice the one
+ * before.
+ */
 function writeP99Of(pairs: readonly Pair[]): number | undefined {
   const bounds = [...BOUNDS_MS, 2 * Math.max(...BOUNDS_MS)];
   const counts = bounds.map((_, bucket) => growthOf(pairs, (usage) => usage.writeDurations?.counts[bucket]));

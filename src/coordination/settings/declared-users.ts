@@ -2,12 +2,12 @@
  * When the users that the servers' configurations declare come into force (S4, S5).
  *
  *     a server has started, or its configuration has changed
- *       ├─ no change of run time lives, or all are new and alike ──► the configurations, merged
+ *       ├─ no runtime change lives, or all are new and alike ──────► the configurations, merged
  *       ├─ one lives, and this configuration has changed ──────────► the users in force, restricted by it
  *       └─ one lives ──────────────────────────────────────────────► nothing, but a password ends `nopass`
  *
- * A change of run time lives until every server has started anew. Nothing else makes the users change, so a failover never does.
- * A server that is away counts with what it declared last.
+ * A change at run time, such as ACL SETUSER, lives until every server has restarted. Nothing else makes the users
+ * change, so a failover never does. A server that is away counts with what it declared last.
  */
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { fullLinesOf } from '../../redis/users/declared-lines.ts';
@@ -30,7 +30,9 @@ export interface Declared {
   readonly declarers: Declarers | undefined;
 }
 
-/** Undefined if no server has started, and no configuration has changed. */
+/**
+ * The users after the declarations are applied. Undefined if no server has started, and no configuration has changed.
+ */
 export function settled({ all, declarers }: Declared, declarations: Declarations): Declared | undefined {
   const before = declarers ?? NO_DECLARERS;
   const news = declarations.present.filter((one) => isNews(before, one));
@@ -38,7 +40,8 @@ export function settled({ all, declarers }: Declared, declarations: Declarations
   if (news.length === 0 && !isReworded(before, seen)) return undefined;
   const withRetired = { ...seen, retired: retiredAfter(before, seen, declarations) };
   const after = { ...withRetired, outvoted: outvotedAfter(before, withRetired, declarations) };
-  // A leader of an earlier version keeps no record, so beside one any difference may be a change of run time.
+  // A leader of an earlier version keeps no record, so with such a server present, any difference may be a runtime
+  // change.
   if (declarers === undefined && (declarations.hasEarlier === true || after.configurations.length === 0)) {
     const users = closed(all, after);
     return users === all ? undefined : { all: users, declarers };
@@ -59,7 +62,7 @@ export function afterOverride({ all, declarers }: Declared): Declarers | undefin
   return withOverride(next, differs(all, next));
 }
 
-/** After ACL LOAD, for which every server has declared its file anew. It ends all changes of run time. */
+/** The users after ACL LOAD, for which every server has declared its file anew. ACL LOAD ends all runtime changes. */
 export function loaded(inForce: Users, declarers: Declarers): Declared {
   const all = byConfigurations(inForce, declarers);
   return { all, declarers: withOverride({ ...declarers, named: namedAfter(all, declarers) }, false) };
@@ -70,7 +73,10 @@ export const areSameUsers = (a: Users, b: Users): boolean => linesOf(a).join('\n
 export const fullTextOf = (declared: DeclaredUsers): string =>
   (declared.kind === 'set' ? declared.words : fullLinesOf(declared)).join('\n');
 
-/** Whether rules that change nothing have come or gone. That is no change of a configuration, but ACL LOAD must find them. */
+/**
+ * Whether only rules without effect were added or removed. That is no change of a configuration, but ACL LOAD must see
+ * them.
+ */
 const isReworded = (before: Declarers, after: Declarers): boolean =>
   after.configurations.some(({ digest, declared }) => {
     const old = before.configurations.find((one) => one.digest === digest)?.declared;
@@ -103,7 +109,7 @@ const byConfigurations = (inForce: Users, declarers: Declarers): Users =>
     ? usersBy(undefined, inForce, declarers.named)
     : merged(wantedBy(inForce, declarers));
 
-/** Whether any one configuration would undo something. */
+/** Whether any one configuration would change the users in force. */
 const differs = (inForce: Users, declarers: Declarers): boolean =>
   wantedBy(inForce, declarers).each.some((users) => !areSameUsers(users, inForce));
 
@@ -133,7 +139,7 @@ function isChanged({ servers }: Declarers, { store, digest }: Declaration): bool
   return (known === undefined ? servers : [known]).every((one) => one.digest !== digest);
 }
 
-/** The user `default` gets its login back, if the configurations demand one. */
+/** Makes the user `default` need a password again, if the configurations demand one. */
 function closed(inForce: Users, declarers: Declarers): Users {
   if (!isOpen(inForce)) return inForce;
   const wanted = byConfigurations(inForce, declarers);
@@ -145,8 +151,8 @@ function closed(inForce: Users, declarers: Declarers): Users {
 }
 
 /**
- * A password is retired when a server drops it, and then only a minority that is away has it. So the dead keep no old password
- * valid, and do not bring it back. It counts again when a server adds it.
+ * A password is retired when a server drops it, and only an absent minority still has it. So dead servers neither keep
+ * an old password valid, nor bring it back. It counts again when a server adds it.
  */
 function retiredAfter(
   before: Declarers,
@@ -167,7 +173,10 @@ function retiredAfter(
   return [...retired].filter((password) => known.some((all) => all.has(password)));
 }
 
-/** While some servers have lines and others only a password, only `default` is added: the lines may have narrowed it. */
+/**
+ * The users that count as coming from a configuration. While some servers declare user lines and others only a
+ * password, only `default` is added, since the lines may have narrowed its rights.
+ */
 function namedAfter(all: Users, declarers: Declarers): readonly string[] {
   const kinds = new Set(declarers.configurations.map(({ declared }) => declared.kind));
   const left = declarers.named.filter((name) => all.has(name));

@@ -5,21 +5,21 @@ import type { DeclaredUsers } from '../../common/message/servers.ts';
 
 interface Declarer {
   readonly store: StoreId;
-  /** For people. */
+  /** The name in messages for operators. */
   readonly name: string;
   readonly start: string;
-  /** Of what it declares. Undefined: its configuration says nothing about users. */
+  /** The hash of what the server declares. Undefined if its configuration says nothing about users. */
   readonly digest?: string | undefined;
 }
 
 export interface Declaration extends Declarer {
   readonly declared: DeclaredUsers | undefined;
-  /** Its file was found to say what was in force. That is no request to change anything. */
+  /** Whether the server's file merely records the users in force, which is no request to change anything. */
   readonly isAdopted?: boolean | undefined;
 }
 
 export interface Declarations {
-  /** Of the servers that can be reached. */
+  /** The declarations of the servers that can be reached. */
   readonly present: readonly Declaration[];
   /** The number of servers in the list. */
   readonly listed: number;
@@ -28,9 +28,12 @@ export interface Declarations {
 }
 
 export interface KnownDeclarer extends Declarer {
-  /** Whether this start has seen a change of run time that a configuration would undo. */
+  /** Whether this start has seen a runtime change that a configuration would undo. */
   readonly isOverridden: boolean;
-  /** A forced quorum has given it up. It counts until another server's configuration changes, so the rescue changes no user. */
+  /**
+   * Whether a forced quorum has given the server up. It still counts until another server's configuration changes, so
+   * that forcing a quorum changes no user.
+   */
   readonly isGone?: boolean;
 }
 
@@ -40,17 +43,20 @@ interface Configured {
 }
 
 export interface Declarers {
-  /** Those that were seen last are first. */
+  /** The known servers, the most recently seen first. */
   readonly servers: readonly KnownDeclarer[];
-  /** One for each digest of these. */
+  /** One configuration for each distinct digest in `servers`. */
   readonly configurations: readonly Configured[];
   /** The users that have come from lines of a configuration. */
   readonly named: readonly string[];
   /** Passwords that were replaced while a server that still has them was away. */
   readonly retired: readonly string[];
-  /** These passwords were saved by a minority of the servers, and do not count. Earlier versions leave the field out. */
+  /**
+   * Passwords that only a minority of the servers has saved, and that do not count. Earlier versions leave the field
+   * out.
+   */
   readonly outvoted?: readonly string[];
-  /** The digests at the time of the last change of run time. */
+  /** The digests of the configurations at the time of the last runtime change. */
   readonly overridden: readonly string[];
 }
 
@@ -89,13 +95,13 @@ export function withPresent(before: Declarers, { present, listed }: Declarations
   return { ...before, servers, configurations };
 }
 
-/** After a forced quorum, those that are away are gone for good. */
+/** Marks the absent servers as gone for good, after a forced quorum. */
 export function withAbsentGone(before: Declarers, { present }: Declarations): Declarers {
   const isHere = ({ store }: Declarer): boolean => present.some((one) => one.store === store);
   return { ...before, servers: before.servers.map((one) => (isHere(one) ? one : { ...one, isGone: true })) };
 }
 
-/** Undefined if there is nothing to say. */
+/** Returns undefined if all configurations agree, and no runtime change overrides them. */
 export function usersStatusOf({ servers }: Declarers = NO_DECLARERS): UsersStatus | undefined {
   const groups = new Map<string | undefined, readonly string[]>();
   for (const { digest, name } of servers) groups.set(digest, [...(groups.get(digest) ?? []), name]);

@@ -30,18 +30,21 @@ export function withMaxmemory({ view }: State, shared: Shared, change: Maxmemory
 
 const NAMES = ['bytes', 'policy'] as const;
 
-/** Only the options that are meant. Undefined if that leaves none. */
+/** Reduces an edit to the options that `isMeant` selects. Returns undefined if none is left. */
 function partOf(edit: MaxmemoryEdit, isMeant: (name: keyof Maxmemory) => boolean): MaxmemoryEdit | undefined {
   const bytes = isMeant('bytes') ? edit.bytes : undefined;
   const policy = isMeant('policy') ? edit.policy : undefined;
   return bytes === undefined && policy === undefined ? undefined : { ...edit, bytes, policy };
 }
 
-/** `settled` is undefined if it is not known what the options were. */
+/** The options that differ from `settled`, which is undefined if their earlier values are not known. */
 export const editOf = (options: Maxmemory, settled: SettledOptions | undefined): MaxmemoryEdit | undefined =>
   partOf({ ...options, writtenAt: settled?.writtenAt }, (name) => options[name] !== settled?.options[name]);
 
-/** What is left of an edit. `first` was in force at the start of its server, so any change since then is the later one. */
+/**
+ * Drops from an edit the options that have changed since `first`, their value at the server's start: the later change
+ * wins.
+ */
 export const editLeft = (
   edit: MaxmemoryEdit,
   first: Maxmemory,
@@ -54,7 +57,7 @@ const hasCounted = (name: keyof Maxmemory, edit: MaxmemoryEdit, asked: AskedMaxm
 
 type Bounded = Pick<UsersRecord, 'maxmemory' | 'maxmemoryOptions'>;
 
-/** What the record of this version has after an edit. Undefined if all of the edit has counted already. */
+/** The fields of record `version` after an edit. Undefined if all of the edit was applied before. */
 function afterEdit(before: Bounded | undefined, edit: MaxmemoryEdit, version: number): Bounded | undefined {
   const asked: AskedMaxmemory = before?.maxmemoryOptions ?? NO_MAXMEMORY;
   const change = partOf(edit, (name) => !hasCounted(name, edit, asked));
@@ -67,7 +70,7 @@ function afterEdit(before: Bounded | undefined, edit: MaxmemoryEdit, version: nu
   };
 }
 
-/** For the order of a standby. Undefined: the edit has counted already, and that is durable. */
+/** Applies the edit that a standby has sent. Returns undefined if it was applied before, and is durable. */
 export function withEdit(state: State, shared: Shared, edit: MaxmemoryEdit): Shared | undefined {
   const { view, users } = state;
   const warn = (text: string): void => note(state, 'ordered', text, { level: 'warn' });

@@ -15,17 +15,19 @@ import { linesOf, openUsers, type Users, usersFrom } from '../../redis/users/use
 
 type Login = Pick<Rules, 'isOpen' | 'passwords'>;
 
-/** The users by each configuration. */
+/** The users that each configuration would produce. */
 export interface ConfiguredUsers {
   readonly each: readonly Users[];
-  /** Passwords that count no more, although a configuration still has them: as `passwordsIn` names them. */
+  /** Passwords that no longer count, although a configuration still has them, in the format of `passwordsIn`. */
   readonly retired: ReadonlySet<string>;
 }
 
-/** Parsing thousands of users would stall the leader. */
+/** A cache, since parsing thousands of users again would stall the leader. */
 const parsed = new WeakMap<DeclaredUsers, Users>();
 
-/** `named`: the users that came from a configuration. They go with their lines, and all others stay. */
+/**
+ * The users that one configuration produces. Those in `named` came from a configuration, and go when their lines do.
+ */
 export function usersBy(
   declared: DeclaredUsers | undefined,
   inForce: Users,
@@ -43,7 +45,9 @@ export function usersBy(
   return users instanceof Mistake ? inForce : users;
 }
 
-/** Without any line, the user `default` stays as it is. If it could not repair a mistake, all users stay. */
+/**
+ * The users when no configuration names any. `default` stays as it is; if it cannot run ACL SETUSER, all users stay.
+ */
 function withoutLines(inForce: Users, left: Users): Users {
   const user = inForce.get(DEFAULT_USER);
   const canRepair = user?.isOn === true && user.allowed.has('acl|setuser');
@@ -59,7 +63,7 @@ export const merged = (wanted: ConfiguredUsers): Users =>
 interface Edit {
   readonly before: ConfiguredUsers;
   readonly after: ConfiguredUsers;
-  /** Those of `after` that are new. */
+  /** The configurations in `after` that are new. */
   readonly changed: readonly Users[];
 }
 
@@ -84,7 +88,7 @@ function shared(sources: readonly Users[], loginOf: (name: string) => Login): Us
     const alike = others.flatMap((other) => other.get(name) ?? []);
     if (alike.length === others.length) users.set(name, sharedUser(user, alike, loginOf(name)));
   }
-  // As every server will read them.
+  // Convert to lines and back, so that the users are exactly as every server will read them.
   return usersFrom(linesOf(users), first);
 }
 
@@ -96,7 +100,7 @@ function sharedUser(first: User, others: readonly User[], { isOpen, passwords }:
   return isSame ? user : userWith(user.name, { ...user, isOpen, passwords });
 }
 
-/** `nopass` counts only if all say it. */
+/** A user's merged passwords. `nopass` counts only if all configurations say it. */
 function loginBy({ each, retired }: ConfiguredUsers, name: string): Login {
   const lists = each.flatMap((users) => {
     const user = users.get(name);

@@ -13,8 +13,9 @@ export function withMove({ view }: State, shared: Shared, change: MoveChange): S
 }
 
 /**
- * Where members elect their owner, one that is only cut off from this server could be elected without knowing of the move. It would
- * take writes, and let keys expire (T1).
+ * Whether a move is in its first stage, which dead members must confirm, too, if members elect their owner. A member
+ * that is only cut off from this server could be elected without knowing of the move. It would take writes, and let
+ * keys expire (T1).
  */
 export const isFirstStage = ({ move }: Shared): boolean =>
   move?.stage === 'checking' || move?.stage === 'out';

@@ -43,7 +43,7 @@ export function orderSetting(state: State, request: number, order: SharedOrder):
   });
 }
 
-/** What all servers go by when the order is carried out, or why it is refused. Undefined: they do already. */
+/** The shared settings after the order, or why it is refused. Undefined if the change is in force already. */
 function changedBy(state: State, order: SharedOrder): Shared | string | undefined {
   const shared = sharedOf(state);
   switch (order.kind) {
@@ -80,7 +80,7 @@ export function changeText(order: SharedOrder): string {
   }
 }
 
-/** The slave goes by the users of this version. */
+/** A slave confirms that it has applied this version of the shared settings. */
 export function onUsersHeard(state: State, slave: SlaveId, version: number): void {
   for (const order of state.users.orders.values()) if (order.version <= version) order.unheard.delete(slave);
   answerThose(state);

@@ -37,11 +37,14 @@ export function publish(state: State, changed: Shared, then?: (record: UsersReco
   });
 }
 
-/** Tells a slave that registers, before it is told anything else. */
+/** Sends the shared settings to a slave that registers, before anything else. */
 export const tellSettings = (state: State, slave: SlaveId): void =>
   sendTo(state, slave, usersMessageOf(state.users.durable));
 
-/** Earlier versions do not know the field, and would lose it: they must neither lead nor serve. */
+/**
+ * The record for the journal. Versions that do not know one of its fields would lose it, so they must neither lead nor
+ * serve.
+ */
 const recordOf = ({
   version,
   all,

@@ -12,7 +12,10 @@ import { publish, sharedOf } from './shared-record.ts';
 import { tooEarly } from './too-early.ts';
 import { named, phrase } from '../../common/text/phrase.ts';
 
-/** A part of a users file might let nobody in. So ACL LOAD needs the same file everywhere, also at a server that is away. */
+/**
+ * Merging different users files might lock everybody out. So ACL LOAD needs the same file at all servers, even absent
+ * ones.
+ */
 export function withUsers(
   { users: { declarers }, view }: State,
   shared: Shared,
@@ -40,7 +43,7 @@ const namesDatabases = (users: Users, change: UsersChange): boolean =>
   change.kind === 'set' &&
   users.get(change.name)?.grants.some(({ databases }) => databases !== undefined) === true;
 
-/** Notes a client's change in the record of the configurations. ACL LOAD ends all earlier ones. */
+/** Notes a client's change in the record of the configurations. ACL LOAD ends all earlier runtime changes. */
 export function withDeclarers({ users }: State, changed: Shared, { kind }: UsersChange): Shared {
   if (kind === 'replace' && users.declarers !== undefined) {
     const { all, declarers } = loaded(users.all, users.declarers);

@@ -51,7 +51,7 @@ export function childArguments({
     // cluster on this machine, whose ports are 1000 higher.
     '--read-port',
     '0',
-    // They stop together with us, so there is no slave left to hand over to.
+    // The slaves all stop together with this server, so there is none left to hand over to.
     '--drain-timeout',
     '0',
   ];

@@ -11,7 +11,7 @@ type Wiring = Required<Pick<Parameters<typeof superviseSlaves>[0], 'log' | 'isWa
   readonly peerPort: number;
 };
 
-/** Undefined: there are to be none. */
+/** Returns undefined if `--with-slaves` is 0. */
 export function startOwnSlaves(
   config: CoordinationConfig,
   { peerPort, log, isWanted }: Wiring,

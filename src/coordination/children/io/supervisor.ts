@@ -37,7 +37,7 @@ export interface SuperviseOptions {
   readonly restartAfterMs: number;
   /** `HOST:PEER_PORT` of the coordination server, as the slaves dial it. */
   readonly coordination: string;
-  /** The slaves' directories are made in this one, named by their ids. */
+  /** The parent of the slaves' directories, which are named by their ids. */
   readonly dirParent: string;
   /** Options for every slave, such as `--host` and `--log-format`. */
   readonly extraArgs?: readonly string[];

@@ -1,6 +1,6 @@
 /**
- * The metrics of single processes. A server exports its own, also without a leader. A `slave-server` has no HTTP port, so the
- * leader exports what that has reported, under the same names.
+ * The metrics of single processes. A server exports its own, also without a leader. A `slave-server` has no HTTP port,
+ * so the leader exports the slave's reported figures, under the same names.
  */
 import type { Usage } from '../../../common/message/usage.ts';
 import type { Metric, Series, Table } from './registry.ts';
@@ -14,7 +14,7 @@ export interface Process {
 
 type Read = Metric<readonly Process[]>['read'];
 
-/** They are shown from 0 on, since Prometheus sees no increase in the first value of a series. */
+/** Error codes that are exported even at 0, since Prometheus sees no increase in the first value of a series. */
 export const ALERTED_CODES = ['CLUSTERDOWN', 'CROSSSLOT', 'NOSPACE', 'UNCERTAIN'];
 
 const each =

@@ -16,14 +16,11 @@ const PREFIX = 'piazza_';
 
 const CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
-/**
- * The event loop's delay is measured in each of its turns that is at least this long after the last one. It has no value
- * before the second time.
- */
+/** The interval at which the event loop's delay is sampled. The metric has no value before the second sample. */
 const MEASURED_EVERY_MS = 10;
 const FIRST_TURNS = 5;
 
-/** One that is undefined is left out. */
+/** A label whose value is undefined is left out. */
 export type Labels = Readonly<Record<string, string | undefined>>;
 
 /** A value that is undefined is not known. */
@@ -31,7 +28,7 @@ export type Series = readonly [labels: Labels, value: number | Histogram | undef
 
 export interface Metric<Sample> {
   readonly kind: 'counter' | 'gauge' | 'histogram';
-  /** One line. */
+  /** The help text, which must be a single line. */
   readonly help: string;
   readonly read: (sample: Sample) => number | undefined | readonly Series[];
 }
@@ -59,7 +56,7 @@ export function createMetrics(collect: () => Promise<string>): Metrics {
   };
   return {
     contentType: CONTENT_TYPE,
-    // Anybody may ask, so those who do at the same time share the work.
+    // Scrapes need no login, so concurrent ones share the work.
     text: () => (rendering ??= render().finally(() => (rendering = undefined))),
   };
 }
@@ -75,7 +72,10 @@ async function watchProcess(): Promise<PromClient.Registry> {
   return register;
 }
 
-/** With 0 for those of `expected` that have not happened, since Prometheus sees no increase in the first value of a series. */
+/**
+ * Adds a count of 0 for each missing name in `expected`, since Prometheus sees no increase in the first value of a
+ * series.
+ */
 export const fromZero = (
   expected: readonly string[],
   counts: Iterable<readonly [string, number]>,
@@ -83,7 +83,7 @@ export const fromZero = (
   ...new Map([...expected.map((name) => [name, 0] as const), ...counts]),
 ];
 
-/** Under `piazza_` and their names in the table. */
+/** Renders a table's metrics in Prometheus' text format, with the prefix `piazza_`. */
 export const textOf = <Sample>(table: Table<Sample>, sample: Sample): string =>
   Object.entries(table)
     .map(([name, metric]) => familyOf(PREFIX + name, metric, sample))

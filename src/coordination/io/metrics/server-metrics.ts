@@ -68,7 +68,7 @@ export interface Sources {
   readonly leader: () => 'here' | 'elsewhere' | 'none';
   readonly status: () => Status;
   readonly findings: (status: Status) => readonly Finding[];
-  /** Undefined if they cannot be had in time. */
+  /** This process's figures. Undefined if they do not arrive in time. */
   readonly own: () => Promise<OwnFigures | undefined>;
   readonly links: () => LinkCounters;
   readonly heartbeatsMalformed: () => number;

@@ -16,7 +16,7 @@ import { jsonPartsOf } from './json-replies.ts';
 import { BODY_BYTES_MAX, bodyOf } from './request-body.ts';
 import { headersOf, JSON_TYPE, type Route, sendText } from './server.ts';
 
-/** The replies are kept for no visitor who reads nothing for this long. */
+/** A visitor who reads nothing for this long is disconnected, and the replies are dropped. */
 const UNREAD_MS_MAX = 30_000;
 
 export const commandsRoute =
@@ -33,11 +33,11 @@ export const commandsRoute =
 
 async function sendReplies(response: ServerResponse, replies: readonly Buffer[]): Promise<void> {
   response.setTimeout(UNREAD_MS_MAX, () => response.destroy()).writeHead(200, headersOf(JSON_TYPE));
-  // The visitor has gone.
+  // An error means that the visitor has gone.
   await pipeline(inTurns(jsonPartsOf(replies)), response).catch(() => response.destroy());
 }
 
-/** Heartbeats and elections have their turn between two parts. */
+/** Yields to the event loop after each part, so that heartbeats and elections are not delayed. */
 async function* inTurns(parts: Iterable<string>): AsyncGenerator<string> {
   for (const part of parts) {
     yield part;

@@ -11,8 +11,8 @@ export interface Rules {
   /** Whether commands may change anything. */
   readonly mayWrite: boolean;
   /**
-   * Left out for the dashboard, whose user expects each command to stand alone. With it, the commands are a pipeline: one may
-   * prepare the connection for the next, or block for less than this time.
+   * If set, the commands are a pipeline: one may prepare the connection for the next, or block for less than this time.
+   * The dashboard leaves it unset, since its user expects each command to stand alone.
    */
   readonly pipelineMs?: number | undefined;
 }
@@ -24,8 +24,8 @@ type Refused = readonly (readonly [names: readonly string[], why: string])[];
 const CHANGES_CONNECTION = 'changes the connection, and here each request has its own: use redis-cli';
 
 /**
- * A request takes one reply for each command. And its connection comes from this machine, so a login on it would pass
- * protected mode and the throttle for the visitor's address.
+ * Commands that are always refused. A request expects exactly one reply per command. And its connection comes from this
+ * machine, so a login on it would bypass protected mode and the throttle for the visitor's address.
  */
 const REFUSED: Refused = [
   [
@@ -52,7 +52,7 @@ const ONLY_IN_PIPELINES: Refused = [
   ],
 ];
 
-/** These change nothing, though Redis does not flag them `readonly`. */
+/** Commands that change nothing, though Redis does not flag them `readonly`. */
 const ASKING = [
   ...namesIn('info ping echo time role command slowlog|get slowlog|len config|get client|list acl|whoami'),
   ...namesIn(
@@ -91,7 +91,7 @@ function blockingOf(args: Args, { pipelineMs }: Rules): string | undefined {
   return `ERR ${nameOf(args)} would block: use ${advice}, or redis-cli`;
 }
 
-/** Undefined if it does not block, or is answered with an error. */
+/** How long a command may block. Undefined if it does not block, or is answered with an error. */
 function blockMsOf(args: Args): number | undefined {
   const rule = commandOf(args[0] ?? EMPTY)?.blocks;
   const ms = rule === undefined || checkCommand(args) instanceof Failure ? undefined : rule.timeout(args);

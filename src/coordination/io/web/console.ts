@@ -34,11 +34,11 @@ export interface Dialled extends Address, Pick<ConsoleServer, 'slave'> {}
 export interface ConsoleOptions {
   /** The gateway. */
   readonly at: () => Address;
-  /** With it, connections to the gateway are encrypted. */
+  /** If set, connections to the gateway are encrypted. */
   readonly secret: ClusterSecret | undefined;
   /** Whether commands may change anything. */
   readonly mayWrite: () => boolean;
-  /** Those of this machine. */
+  /** This machine's renamed and disabled commands. */
   readonly names: CommandNames;
   /** All servers that clients connect to. */
   readonly servers: () => readonly Dialled[];
@@ -97,7 +97,7 @@ export async function run(
   return typeof replies === 'string' ? { status: 502, error: errorAfter(replies, server) } : replies;
 }
 
-/** Another machine may still know the name. */
+/** Refuses a command name that is hidden on this machine, since the target machine may still know it. */
 function refusalOfHidden(commands: readonly (readonly Buffer[])[], names: CommandNames): string | undefined {
   const hidden = commands.find((args) => names.realOf(args) === undefined);
   return hidden && neverHeardOf(hidden).text;
@@ -108,7 +108,7 @@ const errorAfter = (why: string, server = 'the gateway'): string =>
     ? `LIMIT the command has run, but its reply exceeds ${bytesText(REPLY_BYTES_MAX)} and is not shown`
     : `ERR ${server} did not answer (${why}); a write may have been done or not`;
 
-/** A string is an error. */
+/** The arguments of a command, or an error text. */
 function argsOf(command: Command | string): readonly Buffer[] | string {
   if (typeof command !== 'string') return command.map((word) => Buffer.from(word, 'latin1'));
   if (command.includes('\0')) return 'ERR write a zero byte as "\\x00"';
@@ -117,7 +117,7 @@ function argsOf(command: Command | string): readonly Buffer[] | string {
   return split.args.length === 0 ? 'ERR the line has no command' : split.args;
 }
 
-/** More words than a body of the largest size should make the leader look at. */
+/** The maximum number of words in a command, so that a large body cannot keep the leader busy. */
 const WORDS_MAX = 10_000;
 
 const word = text(BODY_BYTES_MAX);

@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 import { type Answer, type ConsoleRequest, WHOLE_BYTES_MAX } from '../../../common/message/console.ts';
 import { SIGN } from '../../../redis/protocol/sign.ts';
 
-/** For all lists of one request together. */
+/** Limits for all lists of one request together. */
 const ELEMENTS_MAX = 10_000;
 const BYTES_MAX = 2 * 1024 * 1024;
 
@@ -18,7 +18,7 @@ const NIL = { nil: true } as const;
 
 type Cutting = Pick<ConsoleRequest, 'cutAt' | 'whole'>;
 
-/** The replies have passed the scanner. */
+/** The replies must be complete and valid, as the RESP scanner has checked. */
 export function cutReplies(replies: readonly Buffer[], cutting: Cutting): readonly Answer[] {
   const room = { elements: ELEMENTS_MAX, bytes: BYTES_MAX };
   return replies.map((raw) => new Cutter(raw, cutting, room).answer());
@@ -75,7 +75,7 @@ class Cutter {
     return sha1 === undefined ? start : { start, bytes, sha1 };
   }
 
-  /** Room never comes back, so the lists around one that is cut end with it. */
+  /** The budget never grows, so when a nested list is cut, the enclosing lists end there, too. */
   #list(count: number): Answer {
     const room = this.#room;
     const list: Answer[] = [];

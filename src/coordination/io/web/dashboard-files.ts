@@ -2,7 +2,7 @@
  * Serves the files of the dashboard and of the laboratory, as `npm run build` has made them.
  *
  * They are read when somebody first asks for them, and then kept, compressed. Each is compressed once, and in another thread:
- * the largest would hold up a leader for so long that it loses its place.
+ * the largest would block a leader for so long that it loses the leadership.
  */
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
@@ -17,7 +17,7 @@ const TYPES: Readonly<Record<string, string>> = {
   css: 'text/css; charset=utf-8',
 };
 
-/** Also proves that the pages ask no other host for anything. */
+/** The Content Security Policy. It also ensures that the pages load nothing from other hosts. */
 const POLICY = [
   "default-src 'none'",
   "script-src 'self'",
@@ -29,7 +29,7 @@ const POLICY = [
   "base-uri 'none'",
 ].join('; ');
 
-/** By path. The page at `/` is the dashboard for browsers, and `otherwise` for everybody else. */
+/** File names by URL path. The page at `/` is the dashboard for browsers, and `otherwise` for everybody else. */
 const FILES: ReadonlyMap<string, string> = new Map([
   ['/', 'index.html'],
   ['/lab', 'lab.html'],
@@ -45,7 +45,7 @@ export function dashboardFiles(folder: URL, otherwise: Route): ReadonlyMap<strin
       return await promisify(gzip)(await readFile(new URL(name, folder)), { level: 9 });
     } catch {
       kept.delete(name);
-      return undefined; // It was not built.
+      return undefined; // The file was not built.
     }
   };
   const compressed = (name: string): Promise<Buffer | undefined> => {

@@ -6,7 +6,7 @@
  *    /console, /servers   see `console.ts`
  *    /visitor, /logout    see `visitor-routes.ts`
  *
- * Only its own pages are answered (`origin.ts`).
+ * Requests that come from other web pages are refused (`origin.ts`).
  */
 import type { IncomingMessage } from 'node:http';
 
@@ -41,7 +41,7 @@ export function dashboardRoutes(options: DashboardOptions): Required<Pick<HttpOp
         : route(request, response);
   const order = (route: Route): Route =>
     own((request, response) =>
-      // A form of another page cannot have this type.
+      // An HTML form on another site cannot send this content type.
       request.headers['content-type']?.startsWith(JSON_ONLY) === true
         ? route(request, response)
         : sendText(response, 415, `send ${JSON_ONLY}`),

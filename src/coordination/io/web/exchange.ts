@@ -1,6 +1,6 @@
 /**
- * Runs the commands of one HTTP request on a connection of their own, as the user who has sent the request. The secret encrypts
- * that connection, so it first gives up the authority of a server.
+ * Runs the commands of one HTTP request on a connection of their own, as the user who has sent the request. The
+ * connection is encrypted with the cluster's secret, which gives it a server's authority, so it first gives that up.
  */
 import type { IncomingMessage } from 'node:http';
 
@@ -19,12 +19,12 @@ export const ANSWER_MS_MAX = 10_000;
 /** Enough for the largest element: a field and its value. */
 export const REPLY_BYTES_MAX = 40 * 1024 * 1024;
 
-/** In place of replies that exceed that. */
+/** The outcome if the replies exceed `REPLY_BYTES_MAX`. */
 export const TOO_LONG = 'the replies are too long';
 
 export interface Exchange {
   readonly at: Address;
-  /** With it, the connection is encrypted. */
+  /** If set, the connection is encrypted. */
   readonly secret: ClusterSecret | undefined;
   readonly commands: readonly (readonly Buffer[])[];
   readonly database?: number | undefined;
@@ -38,7 +38,7 @@ export function exchange(
   request: IncomingMessage,
   { at, secret, commands, database = 0 }: Exchange,
 ): Promise<readonly Buffer[] | string> {
-  // So events show who has given an order.
+  // The greeting names the visitor's address, so that events show who has given an order.
   const greeting = ['PIAZZA', 'VISITOR', request.socket.remoteAddress ?? ''];
   const opening = database === 0 ? [greeting] : [greeting, ['SELECT', `${database}`]];
   const options = { ...at, keepAliveMs: 0, tls: secret?.dialling, login: loginOf(request) };
@@ -83,7 +83,10 @@ const TOO_OLD = Buffer.from(
   '-ERR this server is of an earlier version: send PIAZZA commands to it with redis-cli\r\n',
 );
 
-/** By the replies to the opening. A server of an earlier version goes on taking the visitor for a server. */
+/**
+ * The error for all commands, if the replies to the opening commands call for one. A server of an earlier version
+ * rejects `PIAZZA VISITOR` and still takes the visitor for a server, so it is sent no `PIAZZA` command.
+ */
 function refusalIn(
   [visitor, selected]: readonly Buffer[],
   commands: Exchange['commands'],

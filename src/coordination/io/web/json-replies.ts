@@ -18,7 +18,7 @@ const VERBATIM_PREFIX_BYTES = 4;
 
 const LISTS: readonly (number | undefined)[] = [SIGN.array, SIGN.set, SIGN.push];
 
-/** The replies have passed the scanner. */
+/** The replies must be complete and valid, as the RESP scanner has checked. */
 export function* jsonPartsOf(replies: readonly Buffer[]): Generator<string> {
   let part = '[';
   for (const [index, raw] of replies.entries()) {

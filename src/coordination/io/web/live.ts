@@ -36,7 +36,7 @@ const BEHIND_BYTES_MAX = 1024 * 1024;
 const compress = promisify(gzip);
 
 export interface Watched {
-  /** Another object once the coordinator begins. */
+  /** The coordinator's state. The object is replaced when the coordinator begins. */
   readonly state: () => State;
   /** Where slaves register. */
   readonly peerPort: number;
@@ -77,7 +77,10 @@ export class Live {
     this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref();
   }
 
-  /** Nothing changes any more, or another server shows it. What was recorded would later pass for the time between. */
+  /**
+   * Stops watching, because this server stops or another one leads. The recording is dropped, since it would hide the
+   * gap.
+   */
   rest(): void {
     if (this.#timer === undefined) return;
     this.#recording = new Recording();
@@ -86,7 +89,7 @@ export class Live {
     this.#timer = undefined;
   }
 
-  /** Ends all streams. Pages connect again, and must still be allowed to. */
+  /** Ends all streams. The pages reconnect, which checks their permissions again. */
   dismiss(): void {
     for (const response of this.#streams.keys()) response.end();
   }
@@ -99,7 +102,7 @@ export class Live {
     this.#look();
     const edition = this.#editionFor(request);
     this.#streams.set(response, edition);
-    // The recording of a quiet cluster may have none.
+    // Send the traffic figures again, since the recording of a quiet cluster may have none.
     this.#traffic = '';
     response.write(eventOf(this.#picture(Date.now())[edition]));
   };
@@ -128,7 +131,7 @@ export class Live {
     const change = this.#changes.look(state, at);
     if (this.#recording.needsPicture(at)) this.#recording.begin(this.#picture(at), at);
     if (change === undefined && traffic === undefined) {
-      // Without a leader nothing changes, and a page would take the silence for ours.
+      // Without a leader nothing changes. Send an empty change, or a page would think that this server is silent.
       if (isSecond && this.#seen?.isLed === false) this.#broadcast(messageOf({ kind: 'change', at }));
       return;
     }
@@ -150,7 +153,7 @@ export class Live {
     return messageOf({ kind: 'picture', ...picture, settings });
   }
 
-  /** Undefined while there is none, and was none before. */
+  /** The traffic figures; undefined if they have not changed. */
   #newTraffic(state: State): Traffic | undefined {
     const latencies = this.#watched.latencies?.();
     const writeMs = latencies === undefined ? this.#writes.meanMs(state.sessions) : undefined;

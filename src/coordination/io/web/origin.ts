@@ -11,7 +11,9 @@
 import { isIP } from 'node:net';
 import type { IncomingHttpHeaders } from 'node:http';
 
-/** Why this is not a request to us; undefined if it is. `names`: those with a dot that this server has. */
+/**
+ * Why the Host header does not name this server; undefined if it does. `names`: this server's names that contain a dot.
+ */
 export function misdirection(
   { host = '' }: IncomingHttpHeaders,
   names: readonly string[],

@@ -33,14 +33,14 @@ interface Sources {
   readonly listener: HeartbeatListener;
   readonly secret: ClusterSecret | undefined;
   readonly accounts: Accounts;
-  /** That of the port to which clients connect. */
+  /** The ACL LOG of the port to which clients connect. */
   readonly accessLog: Pick<AccessLog, 'note'>;
   readonly encryption: ClientTls | undefined;
   readonly happenings: Happenings;
   readonly own: () => Promise<OwnFigures | undefined>;
   readonly links: () => LinkCounters;
   readonly gateway: () => Gateway;
-  /** Where that listens. */
+  /** The host on which the gateway listens. */
   readonly gatewayHost: string;
   /** In `piazza-server`: the slave to which clients connect. */
   readonly beside: SlaveId | undefined;
@@ -161,7 +161,9 @@ function proxyOf({ leader, ask, encryption }: Sources): Route | undefined {
   });
 }
 
-/** The names by which the servers know each other are the operator's own, too. */
+/**
+ * The allowed Host names. They include the names by which the servers know each other, which the operator owns, too.
+ */
 const namesOf = ({ httpName = [], advertise, coordination }: CoordinationConfig): readonly string[] => [
   ...httpName,
   ...(advertise === undefined ? [] : [advertise]),

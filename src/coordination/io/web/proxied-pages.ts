@@ -1,5 +1,5 @@
 /**
- * The leader's pages, as its standbys ask for them (`proxy.ts`). They have checked who the visitor is.
+ * Serves the leader's pages to its standbys (`proxy.ts`), which have already authenticated the visitor.
  *
  *     PAGE open request   the head of the answer, with an id
  *     PAGE read id        the next part of the body, as soon as there is one; an empty one is the end
@@ -26,10 +26,10 @@ import type { Route } from './server.ts';
 
 export const PAGE = 'PAGE';
 
-/** Half of them may be streams of the dashboard. More requests wait for a place. */
+/** The maximum number of open pages, of which half may be dashboard streams. Further requests wait. */
 const OPEN_MAX = 64;
 
-/** Beyond these a request is refused. As many connections may be open at a standby. */
+/** The maximum number of waiting requests. It equals a standby's limit on connections. */
 const WAITING_MAX = 2_048;
 const WAIT_MS_MAX = 3_000;
 
@@ -39,7 +39,7 @@ const PART_BYTES_MAX = 64 * 1024;
 /** A page of which nothing is read for this long is closed: its standby may have died. */
 const IDLE_MS_MAX = 30_000;
 
-/** These concern one connection. A request for a page has no body. */
+/** Headers that are not passed on: they concern one connection, or a body, which page requests lack. */
 const HOP_BY_HOP = ['connection', 'keep-alive', 'transfer-encoding', 'upgrade', 'expect', 'trailer'];
 
 export interface PageRequest {
@@ -63,7 +63,7 @@ interface OpenPage {
 export class ProxiedPages {
   readonly #server: Server;
   readonly #open = new Map<string, OpenPage>();
-  /** Each tries again to open its page. */
+  /** Callbacks that wake the requests which wait for a page to close. */
   readonly #waiting = new Set<() => void>();
 
   constructor(route: Route) {
@@ -91,7 +91,7 @@ export class ProxiedPages {
     const idle = setTimeout(() => this.#close(id), IDLE_MS_MAX).unref();
     const page: OpenPage = { idle, destroy: () => [near, far].forEach((end) => end.destroy()) };
     this.#open.set(id, page);
-    // Unlike those of a socket, one end does not notice that the other is gone.
+    // Unlike with a socket, one end of the pair does not notice that the other has closed.
     far.once('close', () => near.push(null)); // eslint-disable-line no-restricted-syntax -- Node's own sign for the end.
     this.#server.emit('connection', far);
     const asked = request({

@@ -4,9 +4,9 @@
  *     browser ─► standby: TLS, Host, log-in ── PAGE open request ──► leader (`proxied-pages.ts`) ─► status, headers
  *                                           ── PAGE read id ───────►                             ─► next part, or the end
  *
- * It asks over the link between the two servers. So the leader's HTTP port need not be reachable, and the secret protects what is
- * sent. The leader answers from its own pages and never passes a request on, so there is no loop. The next part is asked for when
- * the visitor has taken the last.
+ * The standby asks over the link between the two servers. So the leader's HTTP port need not be reachable, and the
+ * secret protects what is sent. The leader answers from its own pages and never passes a request on, so there is no
+ * loop. The next part is asked for when the visitor has taken the last.
  */
 import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
@@ -17,9 +17,9 @@ import { PAGE, type PageHead, type PageRequest } from './proxied-pages.ts';
 import { type Route, sendText } from './server.ts';
 
 export interface Upstream {
-  /** Undefined: the leader is of a version that does not know the question. */
+  /** Resolves with undefined if the leader's version does not know the request. */
   readonly ask: (words: readonly Buffer[]) => Promise<Reply | undefined>;
-  /** Its HTTP port, to which visitors are redirected then. */
+  /** The leader's HTTP address. Visitors are redirected there if the leader is too old to be proxied. */
   readonly address: Address;
   readonly isSecure: boolean;
 }
@@ -58,7 +58,7 @@ async function* partsOf(leader: Upstream, id: string): AsyncGenerator<Buffer> {
 const redirectTo =
   ({ address: { host, port }, isSecure }: Upstream): Route =>
   ({ url = '/', headers }, response) => {
-    // It is on this machine, which has another name for whoever asks.
+    // A leader at a loopback address is on this machine, so use the name by which the visitor has reached us.
     const at = isLoopback(host) ? hostIn(headers.host ?? '') || (headers.host ?? host) : host;
     response.setHeader(
       'location',

@@ -20,10 +20,10 @@ import type { Refused } from './visitors.ts';
 const HEADER_BYTES_MAX = 8 * 1024;
 const REQUEST_MS_MAX = 10_000;
 const HEADERS_MS_MAX = 3_000;
-/** An idle server wakes up for this. */
+/** How often connections are checked for timeouts. Each check wakes an idle server. */
 const CHECKED_EVERY_MS = 2_500;
 const KEEP_ALIVE_MS = 5_000;
-/** So many strangers do not come while a request is on its way. */
+/** High enough that a flood of new connections cannot push out one whose request is still on its way. */
 const CONNECTIONS_MAX = 2_048;
 
 const LIMITS = {
@@ -41,19 +41,19 @@ export interface HttpOptions {
   readonly host: string;
   /** 0: the system picks one. */
   readonly port: number;
-  /** Gives the server its certificate. Left out: requests are not encrypted. */
+  /** Gives the server its certificate. Without this option, requests are not encrypted. */
   readonly certify?: ((server: SecureServer) => void) | undefined;
   /** Whether visitors need a certificate of their own. Probes and metrics do not. */
   readonly isMutual?: boolean | undefined;
-  /** The names with a dot by which this server may be asked. */
+  /** The Host names with a dot that this server accepts. */
   readonly names: readonly string[];
   /** Why this visitor gets no answer; undefined if it may have one. Probes and metrics are for everybody. */
   readonly refusalOf?: (request: IncomingMessage) => Refused | undefined;
   /** What answers in place of these pages, while another coordination server leads. */
   readonly proxy?: () => Route | undefined;
-  /** By path. They answer GET and HEAD. */
+  /** The routes for GET and HEAD, by path. */
   readonly pages: ReadonlyMap<string, Route>;
-  /** By path. They answer POST. */
+  /** The routes for POST, by path. */
   readonly orders?: ReadonlyMap<string, Route>;
 }
 
@@ -90,10 +90,10 @@ function serverWith({ certify, isMutual = false }: HttpOptions): Server {
   return secure;
 }
 
-/** Whoever probes may use any name, since the answer tells nothing of keys or values. */
+/** Paths that accept any Host name, since their answers reveal no keys or values. */
 const PROBES: readonly string[] = ['/healthz', '/readyz', '/safez'];
 
-/** Collectors of metrics often cannot log in, and metrics contain neither keys nor values. Logging out tells nothing. */
+/** Paths that need no login. Metrics collectors often cannot log in, and none of these reveals keys or values. */
 const FOR_ALL: readonly string[] = [...PROBES, '/metrics', '/logout'];
 
 const NO_CERTIFICATE: Refused = {
@@ -111,7 +111,7 @@ function routeOf(options: HttpOptions, request: IncomingMessage): Route {
     options.isMutual === true && !(request.socket instanceof TLSSocket && request.socket.authorized);
   const refused = isUnproven ? NO_CERTIFICATE : options.refusalOf?.(request);
   if (refused !== undefined) return turnAway(refused);
-  // Orders go to our own gateway, as those of any client.
+  // Only GET and HEAD are proxied to the leader. Commands go to our own gateway, like those of any client.
   const proxy = isReading(method) ? options.proxy?.() : undefined;
   return proxy ?? routeAt(path, method, options);
 }
@@ -134,7 +134,7 @@ const turnAway =
   ({ status, why }: Refused): Route =>
   (_, response) => {
     if (status === 401) askForLogin(response);
-    // What the request brings is not read.
+    // Close the connection, since the request's body is not read.
     response.setHeader('connection', 'close');
     sendText(response, status, why);
   };
@@ -158,7 +158,7 @@ const notFound: Route = (_, response) =>
 const notAllowed =
   (allowed: readonly string[]): Route =>
   (_, response) => {
-    // What the request brings is not read.
+    // Close the connection, since the request's body is not read.
     response.setHeader('connection', 'close').setHeader('allow', allowed.join(', '));
     sendText(response, 405, `only ${allowed.join(' and ')} ${allowed.length === 1 ? 'is' : 'are'} supported`);
   };
@@ -172,7 +172,7 @@ export const headersOf = (type: string): Readonly<Record<string, string>> => ({
   'x-content-type-options': 'nosniff',
 });
 
-/** Sends a whole answer, and nothing of it if the request was HEAD. */
+/** Sends a whole response. The body is left out if the request was HEAD. */
 export function send(response: ServerResponse, status: number, type: string, body: string | Buffer): void {
   response.writeHead(status, { 'content-length': Buffer.byteLength(body), ...headersOf(type) });
   response.end(body);

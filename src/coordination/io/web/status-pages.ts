@@ -5,7 +5,7 @@
  *    /status   the status as JSON          /readyz   ok if this machine answers commands, or 503 and the reason
  *    /metrics  for Prometheus              /safez    the same, for whether any one machine may be lost now
  *
- * They only read.
+ * All these pages are read-only.
  */
 import type { IncomingMessage } from 'node:http';
 

@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 
 import { Pace, Throttle } from '../../../common/io/throttle/throttle.ts';
 
-/** No browser pipelines at all. */
+/** The maximum number of pipelined requests on a connection. Browsers do not pipeline at all. */
 const PIPELINED_MAX = 32;
 
 /** Room for a usual request, and for a few dozen of the shortest. */
@@ -15,7 +15,7 @@ const PARSED_BYTES_MAX = 1_024;
 
 export class Turns {
   readonly #throttle = new Throttle();
-  /** The first of each is being answered. */
+  /** The requests of each connection. The first in a queue is being answered. */
   readonly #queues = new WeakMap<Socket, (() => void)[]>();
 
   /** Comes between a new connection and Node's parser, which must be its only reader so far. */

@@ -17,7 +17,9 @@ export const visitorRoute =
     send(response, 200, JSON_TYPE, JSON.stringify(visitor));
   };
 
-/** Refuses every login but the one that stands for none. So the browser keeps that in place of the real one. */
+/**
+ * Accepts only the placeholder login that means "logged out", so that the browser caches it in place of the real one.
+ */
 export const logoutRoute: Route = (request, response) => {
   if (isLoggedOut(request)) return sendText(response, 200, 'logged out');
   askForLogin(response);

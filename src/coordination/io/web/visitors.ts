@@ -19,7 +19,7 @@ import { mayRun } from '../../../redis/users/rights.ts';
 export interface Refused {
   readonly status: 401 | 403 | 429;
   readonly why: string;
-  /** For ACL LOG, if a client's refusal of this kind would stand there. */
+  /** The entry for ACL LOG, if the same refusal of a Redis client would be logged. */
   readonly entry?: LogEntry;
 }
 
@@ -39,7 +39,7 @@ export function refusalOf(accounts: Accounts, request: IncomingMessage): Refused
   return { status: 403, why: `${user} may not run PIAZZA STATUS, and so may not see this page`, entry };
 }
 
-/** Of a visitor who has been let in, here or by a standby: that passes on the login, but has checked the password itself. */
+/** Checks no password: the visitor was already authenticated, here or by the standby that passed on the login. */
 export function mayReadEvents({ users }: Accounts, request: IncomingMessage): boolean {
   const user = users.get(loginOf(request)?.user ?? DEFAULT_USER);
   return user !== undefined && mayRun(user, 'piazza|events');

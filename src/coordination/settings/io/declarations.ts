@@ -25,7 +25,7 @@ export function digestOf(declared: DeclaredUsers): string {
 export class HeardDeclarations {
   readonly #listed: number;
   #own: Declaration;
-  /** A server of an earlier version connects, and declares nothing. */
+  /** All connected servers, including those of earlier versions, which declare nothing. */
   readonly #connected = new Map<LinkId, Server>();
   readonly #heard = new Map<LinkId, Declaration>();
 

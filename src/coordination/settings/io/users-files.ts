@@ -61,13 +61,13 @@ interface Files extends Partial<
 > {
   /** What `requirepass` and `user` say, at `piazza-server`. */
   readonly usersChange?: DeclaredUsers | undefined;
-  /** Beside a users file it has no effect, as in Redis. */
+  /** Whether `requirepass` is set. With a users file it has no effect, as in Redis. */
   readonly hasRequirepass?: boolean;
   /** `acl-pubsub-default allchannels` */
   readonly hasAllChannels?: boolean;
 }
 
-/** What the configuration says about users now. Throws an Error for a person. */
+/** What the configuration says about users now. Throws an Error whose message is meant for the operator. */
 export function declaredUsersOf(files: Files): DeclaredUsers | undefined {
   const { password, passwordFile, usersFile, usersChange } = files;
   if (usersFile !== undefined) return changeOf(usersFile, files);
@@ -75,14 +75,14 @@ export function declaredUsersOf(files: Files): DeclaredUsers | undefined {
   return password === undefined ? usersChange : passwordsAre([bytesOf(password)]);
 }
 
-/** As characters of one byte each: as clients send it. */
+/** The UTF-8 bytes of a text, one character per byte, as clients send them. */
 const bytesOf = (text: string): string => Buffer.from(text, 'utf8').toString('latin1');
 
 function changeOf(usersFile: string, { hasRequirepass = false, hasAllChannels }: Files): DeclaredUsers {
   const text = linesIn(readFileSync(usersFile)).join('\n');
   const read = (dropsIdleRules: boolean): Users => {
     const found = usersIn(text, bytesOf(usersFile), { hash: passwords.hash, hasAllChannels, dropsIdleRules });
-    // A mistake's text quotes bytes of the file, and whoever shows an error encodes its text.
+    // The message quotes raw bytes of the file. Decode them, since it is encoded again when it is shown.
     if (found instanceof Mistake) throw new Error(Buffer.from(found.text, 'latin1').toString('utf8'));
     return found;
   };
@@ -106,7 +106,7 @@ function passwordOf(file: string): DeclaredUsers {
   return passwordsAre(marked === undefined ? lines : [...lines, marked]);
 }
 
-/** It is answered when every server goes by the users as they are. */
+/** An empty change. Its answer shows that every server has the current users. */
 const NO_CHANGE: UsersChange = { kind: 'set', name: DEFAULT_USER, words: [] };
 
 const isInForce = (declared: DeclaredUsers, users: Users): boolean =>
@@ -152,7 +152,7 @@ export class UsersFiles {
       ([, digest]) => digest instanceof Buffer && !alike.includes(digest.toString()),
     );
     if (others.length > 0) return differing(others.map(([server]) => server));
-    // What is declared counts at the next start, so this is refused before.
+    // Refuse before declaring the file, since a declaration would take effect at the next start.
     const isNew = digestOf(users) !== (declarer.declared && digestOf(declarer.declared));
     if (isNew && digests.size + 1 < (this.#files.coordination?.length ?? 0)) return unreachable;
     declarer.declare({ users, isAdopted: true });
@@ -160,7 +160,7 @@ export class UsersFiles {
     return order(users, by);
   }
 
-  /** Of what the configuration says now. Empty if it says nothing about users. */
+  /** The hash of what the configuration says about users now. Empty if it says nothing. */
   get digest(): string {
     const hasFile = this.#files.usersFile !== undefined;
     const users = hasFile ? this.#usersFileNow() : this.#deps.declarer.declared;
@@ -168,13 +168,19 @@ export class UsersFiles {
     return hasFile ? 'invalid' : '';
   }
 
-  /** For ACL LOAD at another server. A file that cannot be used counts as it was. */
+  /**
+   * Declares the users file anew, for an ACL LOAD at another server. If the file is unusable, the last declaration
+   * stays.
+   */
   reread(): void {
     const users = this.#usersFileNow();
     if (users !== undefined) this.#deps.declarer.declare({ users, isAdopted: true });
   }
 
-  /** After ACL SAVE at one server, the others may get the same file without reading it. */
+  /**
+   * Declares a changed users file if it matches the users in force, as when it is shared with a server that ran ACL
+   * SAVE.
+   */
   adoptIfInForce(): void {
     const { declarer, users } = this.#deps;
     const found = this.#usersFileNow();
@@ -184,7 +190,7 @@ export class UsersFiles {
       declarer.declare({ users: found, isAdopted: true });
   }
 
-  /** Undefined while it cannot be used. ACL LOAD and the next start say why. */
+  /** The parsed users file. Undefined while it cannot be used; ACL LOAD and the next start say why. */
   #usersFileNow(): DeclaredUsers | undefined {
     const { usersFile } = this.#files;
     if (usersFile === undefined) return undefined;
@@ -208,7 +214,10 @@ export class UsersFiles {
     );
   }
 
-  /** Names and passwords may consist of any bytes, but nobody can type those of another encoding. */
+  /**
+   * Warns if the file is not UTF-8. Names and passwords may be any bytes, but nobody can type those of another
+   * encoding.
+   */
   #checkText(file: string | undefined): void {
     if (file === undefined || !existsSync(file) || isUtf8(plainBytes(readFileSync(file)))) return;
     this.#deps.log.warn(`${file} ${NOT_UTF8}, or only those can log in whose program sends the same bytes`);
@@ -231,7 +240,7 @@ export class UsersFiles {
   }
 }
 
-/** As a whole or not at all. */
+/** Replaces the users file atomically. */
 function save(file: string, users: Users): void {
   const temporary = `${file}.new`;
   writeFileSync(temporary, `${linesOf(users).map(shownLine).join('\n')}\n`, {
