@@ -4,7 +4,7 @@
  *     GET /live        event: picture ── event: change ── event: change ── …
  *     GET /recording   the same messages of the last minutes, as a list
  *
- * The laboratory's simulated cluster sends its page the same. All times are in milliseconds since 1970.
+ * The laboratory's simulated cluster sends its page the same messages. All times are in milliseconds since 1970.
  *
  * There can be thousands of partitions, so each is a short text:
  *
@@ -55,11 +55,11 @@ export interface PictureSlave {
   readonly address: string;
   readonly pid: number;
   readonly zone?: string;
-  /** Keys in its two tables. */
+  /** The numbers of keys that the slave holds as an owner, and as a follower. */
   readonly ownKeys: number;
   readonly previousKeys: number;
   readonly isLowOnSpace?: true;
-  /** It has returned, and becomes the owner of its partitions again at this time. */
+  /** When a slave that has returned becomes the owner of its partitions again. */
   readonly backAt?: number;
 }
 
@@ -72,32 +72,32 @@ export interface PictureChange {
   readonly gone?: readonly string[];
   readonly rows?: readonly (readonly [partition: number, row: string])[];
   readonly events?: readonly ClusterEvent[];
-  /** A heartbeat window has closed: how many heartbeats arrived, for slaves with another number than before. */
+  /** Sent when a heartbeat window has closed: how many heartbeats arrived, for each slave whose count has changed. */
   readonly heard?: Readonly<Record<string, number>>;
   readonly traffic?: Traffic;
 }
 
-/** Over the last seconds. What is left out is not known. */
+/** Figures over the last few seconds. An absent figure is not known. */
 export interface Trend {
   /** Error replies per second, without those that clients expect, such as MOVED. */
   readonly errors?: number | undefined;
-  /** Keys per second. */
+  /** Evicted keys per second. */
   readonly evictions?: number | undefined;
-  /** Of the process that uses most. */
+  /** The memory of the process that uses most. */
   readonly memoryMib?: number | undefined;
-  /** Of the writes that owners have sampled, 99 % took at most so long. */
+  /** The 99th percentile of the latency of the writes that owners have sampled. */
   readonly writeP99Ms?: number | undefined;
 }
 
-/** Sent when it has changed, every second at most. */
+/** The traffic figures, which are sent when they have changed, at most once a second. */
 export interface Traffic extends Trend {
   /** Commands per second, answered by all slaves together. Left out while there is no leader. */
   readonly commands?: number | undefined;
-  /** As the diagnosis has it. Left out by the laboratory. */
+  /** The cluster's condition according to the diagnosis. The laboratory leaves it out. */
   readonly condition?: Condition | undefined;
   /** How long commands through the gateway took. Left out if there were none. */
   readonly latency?: { readonly medianMs: number; readonly p99Ms: number } | undefined;
-  /** In its place where clients connect to slaves: the mean time until a write was committed. */
+  /** The mean time until a write was committed. It replaces `latency` where clients connect to slaves. */
   readonly writeMs?: number | undefined;
   /** Who leads and keeps the journal, and what must not be lost now, in words. */
   readonly journal?: string;
@@ -120,9 +120,9 @@ export interface Row {
   readonly phase: Phase;
   /** The slaves that hold the partition, its owner first. */
   readonly members: readonly string[];
-  /** The slaves that should hold it. */
+  /** The slaves that should hold the partition. */
   readonly wanted: readonly string[];
-  /** The slave that it is being copied to. */
+  /** The slave that the partition is being copied to. */
   readonly learner?: string | undefined;
 }
 

@@ -18,7 +18,7 @@ import {
 import { wordingOf } from '../text/machine-words.ts';
 import { named } from '../../common/text/phrase.ts';
 
-/** So many deaths of one slave in an hour are no restart and no accident. */
+/** A slave that dies this often within an hour is flapping. */
 const FLAPPING_DEATHS = 3;
 
 const NEW_CLUSTER =
@@ -35,7 +35,7 @@ const MEMBERSHIP = [
   'drained',
 ];
 
-/** The events of 0.1.0 have no cause, but these words. */
+/** Events of version 0.1.0 have no `cause`, so it is recognised from their text. */
 const EARLIER_CAUSES = [
   ['exited', /has exited/],
   ['other-cluster', /belongs to another cluster/],
@@ -58,7 +58,10 @@ export function absenceFindings(seen: Observations): readonly Finding[] {
   ];
 }
 
-/** A sick network may cut off its coordination server, while its slave is heard. That has a finding of its own. */
+/**
+ * Whether a bad network cuts off only the machine's coordination server, while its slave is heard. That has its own
+ * finding.
+ */
 const isOnlySick = ({ slave }: NamedReport): boolean => slave?.sick === 'network' && slave.state !== 'dead';
 
 const latestOf = (events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterEvent> =>
@@ -68,7 +71,7 @@ const latestOf = (events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterE
     ),
   );
 
-/** `latest`: the last news of its slave. */
+/** The finding for a process that is down. `latest`: the last membership event of its slave. */
 function missing(report: NamedReport, latest: ClusterEvent | undefined, seen: Observations): Finding {
   const { server, slave } = report;
   const last = slave?.state === 'dead' ? latest : undefined;
@@ -90,9 +93,10 @@ const diskAdvice = (last: ClusterEvent | undefined): string =>
   last?.cause === 'disk' ? 'read its log, and mend the disk. Then ' : '';
 
 /**
- * What precedes the advice to start a machine. Voters that a forced quorum has given up may elect a leader by their old
- * metadata log. Events cannot tell who they are: each new leader declares the dead anew. A directory that may hold the
- * last replica of a partition stays; the slave of a `piazza-server` may be listed under another address.
+ * The advice to move a machine's directory aside before starting it, since voters that a forced quorum has given up may
+ * elect a leader by their old metadata log. Events cannot tell who they are: each new leader declares the dead anew.
+ * The advice is omitted if the directory may hold a partition's last replica; the slave of a `piazza-server` may be
+ * listed under another address.
  */
 function forcedAdvice({ slave }: NamedReport, seen: Observations): string {
   const { epoch, lost = [] } = seen.status;
@@ -106,11 +110,17 @@ function forcedAdvice({ slave }: NamedReport, seen: Observations): string {
   return `if ${isGivenUp}, first stop it, move its directory aside, and keep that. Then `;
 }
 
-/** Otherwise a slave may belong to a server that is listed under another address. */
+/**
+ * Whether every slave of one Redis is matched with its server. If not, a server's slave may be listed under another
+ * address.
+ */
 const hasOnlyWholeMachines = ({ status }: Observations): boolean =>
   isOneRedis(status) && namedReportsOf(status).every(({ server }) => server !== undefined);
 
-/** It was forgotten, or was down when the others founded the cluster, perhaps with emptied directories. */
+/**
+ * A listed machine without a slave: it was forgotten, or was down when the others (perhaps emptied) founded the
+ * cluster.
+ */
 const stranger = (report: NamedReport, seen: Observations): Finding => ({
   level: 'error',
   check: 'machines',
@@ -119,7 +129,7 @@ const stranger = (report: NamedReport, seen: Observations): Finding => ({
   machine: report.machine,
 });
 
-/** Otherwise it may only be cut off. */
+/** Whether the process is known to have ended, rather than being cut off. */
 const hasEnded = (last: ClusterEvent | undefined): boolean =>
   last?.kind === 'stepped-down' || causeOf(last) === 'exited' || causeOf(last) === 'disk';
 
@@ -163,7 +173,7 @@ function excluded(report: NamedReport, last: ClusterEvent | undefined, seen: Obs
   };
 }
 
-/** Those that never got in, and so are not in the status. They may have given up since. */
+/** Findings about refused slaves that never joined, and so are not in the status. They may have given up since. */
 function refused(seen: Observations): readonly Finding[] {
   const known = new Set(seen.status.slaves.map(({ id }) => id));
   return [...latestOf(recentEvents(seen))]

@@ -4,10 +4,10 @@ import { durationText } from '../../common/text/amounts.ts';
 import type { Finding } from './finding.ts';
 import { type Observations, whenText } from './observations.ts';
 
-/** A new leader may know it only as of a minute ago. */
+/** The lag from which the archive gets a warning. A new leader's knowledge of it may be a minute old. */
 const BEHIND_MS_MAX = 120_000;
 
-/** For so long a gap that is over is a warning. */
+/** How long a gap remains a warning after it has ended. */
 const GAP_MS = 3_600_000;
 
 const warning = (text: string, advice: string): Finding => ({
@@ -17,7 +17,7 @@ const warning = (text: string, advice: string): Finding => ({
   advice,
 });
 
-/** For the status, also when all is well. */
+/** How far the archive reaches. The status shows this even when all is well. */
 export function archivedText({ status: { archive }, now }: Observations): string | undefined {
   if (archive === undefined || archive.upTo === 0) return undefined;
   return `archived up to ${durationText(Math.max(0, now - archive.upTo))} ago`;

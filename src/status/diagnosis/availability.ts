@@ -14,10 +14,10 @@ import { wordingOf } from '../text/machine-words.ts';
 import { safetyText } from '../text/machines-text.ts';
 import { named } from '../../common/text/phrase.ts';
 
-/** With fewer, the loss of one leaves no majority. */
+/** With fewer machines, the loss of one leaves no majority. */
 const MACHINES_MIN = 3;
 
-/** A further attempt to copy that has not failed for so long gets on. */
+/** A retried copy that has not failed for this long is taken to be making progress. */
 const RETRY_MS = 60_000;
 
 export function availabilityFindings(seen: Observations): readonly Finding[] {
@@ -29,7 +29,7 @@ export function availabilityFindings(seen: Observations): readonly Finding[] {
     ...(holds ?? []),
     ...(unavailable(status) ?? withoutWrites(status) ?? (holds === undefined ? replicas(status) : [])),
   ];
-  // Whatever was found so far is the reason why no machine may be lost.
+  // Safety gets no finding if there are others, since those already explain why no machine may be lost.
   return [...found, ...(found.length === 0 ? safety(status) : []), ...flappingFindings(seen)];
 }
 
@@ -39,7 +39,7 @@ export function lacksSlaves({ slaves, replicas: wanted }: Status): boolean {
   return usable.length < (wanted === 'all' ? slaves.length : wanted);
 }
 
-/** Slaves that cannot reach each other are separated, and then cannot be given each other's partitions. */
+/** Reports copies that keep failing, as between slaves that were separated because they cannot reach each other. */
 function stalled({ status, events, now }: Observations): readonly Finding[] {
   const last = events.findLast(({ kind }) => ['not-copied', 'copied', 'healthy'].includes(kind));
   if (status.state !== 'healing' || last?.kind !== 'not-copied') return [];
@@ -125,7 +125,7 @@ function safety(status: Status): readonly Finding[] {
   // A dump has a finding of its own, whose advice may be to restart a machine.
   if (said === undefined || said.isSafe || status.dump !== undefined) return [];
   const text = safetyText(status) ?? '';
-  // Whoever runs one machine has chosen that.
+  // A single machine is the operator's choice, so it only gets a note.
   const level = machines.length > 1 ? 'warning' : 'note';
   return [{ level, check: 'replicas', text, advice: safetyAdvice(status) }];
 }

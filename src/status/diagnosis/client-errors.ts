@@ -5,11 +5,11 @@ import { counted } from '../../common/text/amounts.ts';
 import { type Finding, listed } from './finding.ts';
 import type { Observations } from './observations.ts';
 
-/** An error is frequent if it has come so often, and for this share of all commands. */
+/** An error is reported from `FREQUENT_COUNT` replies on, and is a warning from `FREQUENT_SHARE` of all commands on. */
 const FREQUENT_COUNT = 100;
 const FREQUENT_SHARE = 0.01;
 
-/** Clients expect these, and go on by themselves. */
+/** Error codes that clients expect, and handle by themselves. */
 export const ROUTINE = ['MOVED', 'ASK', 'NOSCRIPT', 'BUSYGROUP', 'NOPROTO'];
 
 const LOG_IN = 'a client lacks the right password: ACL LOG and CLIENT LIST show which';
@@ -93,7 +93,7 @@ const frequent = ({ name, count }: NamedCount, commands: number): Finding => ({
 const totalOf = (counts: readonly { readonly count: number }[]): number =>
   counts.reduce((sum, { count }) => sum + count, 0);
 
-/** The most frequent one is first. */
+/** Adds up the counts by name, the most frequent first. */
 function summed(counts: readonly NamedCount[]): readonly NamedCount[] {
   const sums = new Map<string, number>();
   for (const { name, count } of counts) sums.set(name, (sums.get(name) ?? 0) + count);

@@ -34,7 +34,7 @@ function damaged(report: NamedReport): Finding | undefined {
   };
 }
 
-/** The repair may take only seconds, but its cause is still there. */
+/** Warns of a recent rebuild. The repair may take only seconds, but the cause of the damage is still there. */
 function rebuilt(report: NamedReport, seen: Observations): Finding | undefined {
   const { slave, machine } = report;
   const event = recentEvents(seen).findLast((one) => one.kind === 'rebuilding' && one.slave === slave?.id);

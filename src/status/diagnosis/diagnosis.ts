@@ -25,18 +25,18 @@ import { zoneFindings } from './zones.ts';
 import { sicknessFindings } from './sickness.ts';
 import { usersFindings } from './users.ts';
 
-/** A coordination server that is younger may not have heard everybody yet. */
+/** A coordination server with less uptime than this may not have heard everybody yet. */
 const YOUNG_MS = 10_000;
 
 export interface Diagnosis {
   readonly headline: Headline;
-  /** The most urgent one is first. */
+  /** The most urgent finding is first. */
   readonly findings: readonly Finding[];
   /** How far the archive reaches, if there is one. */
   readonly archived?: string;
 }
 
-/** These ask who is alive, or what holds what. Only a leader knows that. */
+/** The checks that need to know who is alive, or who holds what. Only a leader knows that. */
 const WITH_LEADER = [
   damageFindings,
   sicknessFindings,

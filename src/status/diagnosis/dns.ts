@@ -16,7 +16,7 @@ const ADVICE =
 export function dnsFindings({ status }: Observations): readonly Finding[] {
   const reports = namedReportsOf(status);
   const living = reports.filter(({ isAlive }) => isAlive);
-  // The name of a dead machine often goes with it, as that of a pod does.
+  // Only live machines' names count, since a dead machine often loses its DNS name, as a pod does.
   const ofLiving = new Set(living.map(({ machine }) => parseRedisAddress(machine)?.host ?? machine));
   return NAME_TROUBLES.flatMap((trouble): readonly Finding[] => {
     const namesAt = ({ usage }: (typeof living)[number]): readonly string[] =>

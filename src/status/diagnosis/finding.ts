@@ -1,7 +1,10 @@
 /** What a diagnosis consists of. Programs read `level` and `check`, so these words must not change. */
 import type { ClusterState } from '../../common/message/admin.ts';
 
-/** `error`: it is wrong now. `warning`: it is about to be, or applications suffer. A `note` is worth knowing, and no fault. */
+/**
+ * `error`: something is wrong now. `warning`: it is about to be, or applications suffer. `note`: worth knowing, but no
+ * fault.
+ */
 export const levels = ['error', 'warning', 'note'] as const;
 
 export type Level = (typeof levels)[number];
@@ -55,9 +58,9 @@ export interface Finding {
   readonly text: string;
   /** What to do. */
   readonly advice: string;
-  /** The one that is to blame, as in `Status.machines`. */
+  /** The machine that is to blame, named as in `Status.machines`. */
   readonly machine?: string;
-  /** Left out unless commands fail because of it. */
+  /** Set only if the problem makes commands fail. */
   readonly impact?: Impact;
 }
 

@@ -5,7 +5,7 @@ import { nameOf, type Observations, type NamedReport, namedReportsOf } from './o
 
 const DAY_MS = 86_400_000;
 
-/** Enough to order another certificate, also where that takes a person. */
+/** How early an expiry is reported: in time to order another certificate, even by hand. */
 const NOTICE_MS = 30 * DAY_MS;
 
 const EXPIRED: Impact = { condition: 'degraded', effect: 'clients that check certificates cannot connect' };
@@ -56,7 +56,9 @@ function certificate(report: NamedReport, now: number): readonly Finding[] {
   ];
 }
 
-/** Of a server that reports nothing at all, `resources.ts` says so. */
+/**
+ * Notes servers whose reports lack password and certificate. `resources.ts` covers those that report nothing at all.
+ */
 function unknown(living: readonly NamedReport[]): readonly Finding[] {
   const names = living.filter(({ usage }) => usage !== undefined && usage.guards === undefined).map(nameOf);
   if (names.length === 0) return [];

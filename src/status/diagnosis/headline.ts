@@ -9,10 +9,10 @@ export interface Headline extends Impact {
   readonly tone: 'good' | 'warn' | 'bad' | 'unknown';
 }
 
-/** Longer than a failover takes. */
+/** A wait of this length counts as an outage, since a failover takes less. */
 const STUCK_MS = 5_000;
 
-/** `findings`: the most urgent one is first. */
+/** `findings` must be sorted, the most urgent first. */
 export function headlineOf(status: Status, findings: readonly Finding[]): Headline {
   const hasProblems = findings.some(isProblem);
   const impact = worseOf(findings[0]?.impact, waitingImpact(status)) ?? usualImpact(status, hasProblems);

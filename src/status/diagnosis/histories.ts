@@ -3,7 +3,10 @@ import type { ClusterEvent } from '../../common/message/admin.ts';
 import type { Finding } from './finding.ts';
 import { nameOf, type NamedReport, namedReportsOf, type Observations, whenText } from './observations.ts';
 
-/** A forgotten machine may never register again, so its finding must end by itself. Its keys can be saved within this time. */
+/**
+ * How long a forgotten machine's finding is shown: long enough to save its keys. No registration may ever come to end
+ * it.
+ */
 const FORGOTTEN_SHOWN_MS = 7 * 24 * 3_600_000;
 
 const ADVICE =
@@ -27,7 +30,7 @@ const isAbout = ({ slave, server, machine }: NamedReport, refusal: ClusterEvent)
     ? server?.slave === refusal.slave || machine === refusal.address
     : slave.id === refusal.slave;
 
-/** For a machine that is listed, and down. Undefined if it was not refused for its history. */
+/** The finding for a listed machine that is down. Undefined if it was not refused for its history. */
 export function otherHistoryFinding(report: NamedReport, seen: Observations): Finding | undefined {
   const refusal = [...historyRefusalsIn(seen.events).values()].find((one) => isAbout(report, one));
   if (refusal === undefined && report.slave?.hasOtherHistory !== true) return undefined;
@@ -36,7 +39,9 @@ export function otherHistoryFinding(report: NamedReport, seen: Observations): Fi
   return { level: 'error', check: 'machines', text, advice: ADVICE, machine: report.machine };
 }
 
-/** For machines that are no longer listed. To forget one does not bring its writes into the cluster. */
+/**
+ * The findings for machines that are no longer listed. Forgetting a machine does not bring its writes into the cluster.
+ */
 export function forgottenHistoryFindings(seen: Observations): readonly Finding[] {
   const listed = namedReportsOf(seen.status).filter(({ slave, isAlive }) => slave !== undefined || !isAlive);
   return [...historyRefusalsIn(seen.events)]

@@ -6,14 +6,14 @@ import { named } from '../../common/text/phrase.ts';
 import { wordingOf } from '../text/machine-words.ts';
 import { type Finding, listed } from './finding.ts';
 
-/** Why those present are not enough, and what going on without the others risks. */
+/** Why the live members are not enough, and the risk of going on without the others. */
 const REASONS: Readonly<Record<string, readonly [why: string, risk: string]>> = {
   'too-few': ['has all the data, but cannot acknowledge a write alone', 'That loses nothing'],
   rebooted: ['has lost power, and may lack the last write', 'That may lose the last write'],
   damaged: ['has damaged data', 'That loses what is damaged'],
 };
 
-/** Undefined if there are none. */
+/** Returns undefined if no failover is held. */
 export const holdFindings = (status: Status): readonly Finding[] | undefined =>
   status.holds?.map((hold) => findingOf(hold, status));
 

@@ -14,7 +14,7 @@ function findingsAt({ slave, name, machine }: NamedReport): readonly Finding[] {
   const failed = listed(indexes.filter(({ state }) => state === 'failed').map((index) => index.name));
   const unloaded = listed(indexes.filter(({ state }) => state === 'over-limit').map((index) => index.name));
   const building = listed(indexes.filter(({ state }) => state === 'building').map(progressText));
-  // All members fail at the same documents.
+  // Only the master's failures are reported, since all members fail at the same documents.
   const incomplete = listed(indexes.filter(({ failures }) => isMaster && failures > 0).map(failuresText));
   const effect = isMaster ? 'fail' : 'would fail after a failover';
   const findings: Finding[] = [];

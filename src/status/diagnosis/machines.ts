@@ -2,7 +2,10 @@
 import type { Status } from '../../common/message/admin.ts';
 import type { ProcessReport } from '../../common/message/process-reports.ts';
 
-/** Then people are told of machines, masters and replicas. Slaves, owners and partitions are the words of the ring. */
+/**
+ * Whether the cluster acts as one Redis. Texts then say machine, master and replica instead of slave, owner and
+ * partition.
+ */
 export const isOneRedis = ({ partitions, machines = [] }: Status): boolean =>
   partitions === 1 && machines.some(({ servers }) => servers.some(({ slave }) => slave !== undefined));
 

@@ -7,7 +7,7 @@ import { type Finding, listed } from './finding.ts';
 import { nameOf, type Observations, namedReportsOf } from './observations.ts';
 import { wordingOf } from '../text/machine-words.ts';
 
-/** A nightly backup, and some time for it to finish. */
+/** A backup is overdue after a day, plus some time for the next one to finish. */
 const BACKUP_AGE_MS_MAX = 26 * 3_600_000;
 
 export const maintenanceFindings = (seen: Observations): readonly Finding[] => [
@@ -99,7 +99,7 @@ function backups({ status, events, now }: Observations): readonly Finding[] {
       ? [{ level: 'warning', check: 'backups', text, advice }]
       : [];
   }
-  // A new cluster has not seen its first night.
+  // A cluster that is too young to have had a nightly backup only gets a note.
   const ageMs = Math.max(now - (events[0]?.at ?? now), coordination?.uptimeMs ?? 0);
   const level = ageMs > BACKUP_AGE_MS_MAX ? 'warning' : 'note';
   return [{ level, check: 'backups', text: 'no backup has been made', advice }];

@@ -1,4 +1,4 @@
-/** What is known of a cluster, and which ports `piazza-client doctor` tries to know more. */
+/** What is known of a cluster, and which ports `piazza-client doctor` probes to learn more. */
 import { type Address, isLoopback, parseRedisAddress } from '../../common/address.ts';
 import type { ClusterEvent, Status } from '../../common/message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
@@ -8,14 +8,14 @@ import { named } from '../../common/text/phrase.ts';
 
 const HOUR_MS = 3_600_000;
 
-/** Of anything older, the time of day would leave the day open. */
+/** Older events are shown by their age, since a time of day would not say which day is meant. */
 const TIME_OF_DAY_MS_MAX = 12 * HOUR_MS;
 
 export type Protocol = 'tcp' | 'udp';
 
 export interface Probe extends Address {
   readonly protocol: Protocol;
-  /** As the status has it. */
+  /** The address as the status spells it. */
   readonly address: string;
 }
 
@@ -24,32 +24,32 @@ export type Reach = 'open' | 'refused' | 'silent';
 
 export interface Observations {
   readonly status: Status;
-  /** Oldest first. None for a user who may not read them. */
+  /** The events, oldest first. Empty for a user who may not read them. */
   readonly events: readonly ClusterEvent[];
-  /** By `probeName`. Only `doctor` tries ports. */
+  /** The results of the port probes, by `probeName`. Only `doctor` probes ports. */
   readonly reaches?: ReadonlyMap<string, Reach> | undefined;
   /** Milliseconds since 1970. */
   readonly now: number;
-  /** In the reader's time zone. */
+  /** Formats a time of day in the reader's time zone. */
   readonly timeOfDay: (at: number) => string;
 }
 
-/** Those of the last hour. */
+/** The events of the last hour. */
 export const recentEvents = ({ events, now }: Observations): readonly ClusterEvent[] =>
   events.filter(({ at }) => now - at < HOUR_MS);
 
 export const whenText = (at: number, { now, timeOfDay }: Observations): string =>
   now - at < TIME_OF_DAY_MS_MAX ? `at ${timeOfDay(at)}` : `${durationText(now - at)} ago`;
 
-/** Undefined if its port was not tried. */
+/** The result of probing a process's TCP port. Undefined if it was not probed. */
 export const reachOf = ({ server, slave }: ProcessReport, { reaches }: Observations): Reach | undefined =>
   reaches?.get(probeName('tcp', slave?.address ?? server?.address ?? ''));
 
 export const probeName = (protocol: Protocol, address: string): string => `${protocol} ${address}`;
 
 /**
- * Only addresses that the status names. `isLocal`: the cluster was reached at a loopback address. If not, its own loopback
- * addresses mean another machine than this one, and are left alone.
+ * The ports to probe, which are only those that the status names. `isLocal`: the cluster was reached at a loopback
+ * address. If not, its loopback addresses belong to another machine, and are skipped.
  */
 export function probesOf(status: Status, isLocal: boolean): readonly Probe[] {
   const probe = (protocol: Protocol, address: string | undefined): readonly Probe[] => {

@@ -7,18 +7,21 @@ import { nameOf, type Observations, type NamedReport, namedReportsOf } from './o
 
 const MIB = 1_048_576;
 
-/** A tenth of a large disk is plenty for little data. So more than this is only wanted up to the size of the data. */
+/**
+ * A tenth of a disk should be free. On a large disk, `PLENTY_BYTES` or the size of the data is enough, whichever is
+ * more.
+ */
 const FREE_SHARE_MIN = 0.1;
 const PLENTY_BYTES = 5_120 * MIB;
-/** Twice the least reserve, at which a slave refuses writes. */
+/** The least free space without a warning: twice the smallest reserve at which a slave refuses writes. */
 const FREE_BYTES_MIN = 256 * MIB;
 
 /** A start, the write-ahead log and the backlog together make fewer files than this. */
 const FREE_INODES_MIN = 200;
 
-/** Several times what a spinning disk takes. */
+/** A slower fsync gets a warning. This is several times what a spinning disk takes. */
 const FSYNC_MS_MAX = 100;
-/** A server that writes little has a high mean after one hiccup. */
+/** A warning needs this many slow fsyncs, since one hiccup gives a mostly idle server a high mean. */
 const SLOW_FSYNCS_MIN = 5;
 
 const MEMORY_SHARE_MAX = 0.9;
@@ -130,7 +133,7 @@ function clocks(living: readonly NamedReport[]): readonly Finding[] {
   const [below = 0, above = 0] = [Math.floor, Math.ceil].map(
     (round) => offsets[round((offsets.length - 1) / 2)],
   );
-  // Of two in the middle, the one that is nearer to the leader.
+  // With two middle values, take the one that is nearer to the leader's clock.
   const median = Math.abs(below) < Math.abs(above) ? below : above;
   return living.flatMap((report) => {
     const aheadMs = (offsetOf(report) ?? median) - median;
@@ -151,7 +154,7 @@ const clockFinding = (text: string): Finding => ({
     'run NTP (chrony, systemd-timesyncd) on all machines: times of expiry and ids of streams come from their clocks',
 });
 
-/** Silence must not pass for health. */
+/** Notes the processes that have reported nothing, so that silence does not pass for health. */
 function unreported(living: readonly NamedReport[]): readonly Finding[] {
   const names = living.filter(({ usage }) => usage === undefined).map(nameOf);
   if (names.length === 0) return [];

@@ -31,7 +31,7 @@ export function sicknessFindings({ status }: Observations): readonly Finding[] {
   });
 }
 
-/** Nobody has taken over from it: it is alone, or most disks hang. */
+/** Whether writes wait for this slave's hung disk, because nobody has taken over: it is alone, or most disks hang. */
 function holdsUpWrites(slave: SlaveStatus | undefined, all: readonly SlaveStatus[]): boolean {
   if (slave?.isHung !== true) return false;
   const members = all.filter(({ own, previous }) => own.partitions + previous.partitions > 0);

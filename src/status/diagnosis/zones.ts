@@ -19,9 +19,9 @@ function withoutZone(status: Status): readonly Finding[] {
 }
 
 function safety(status: Status): readonly Finding[] {
-  // What keeps a machine from being lost keeps its zone, too, and is a finding already.
+  // If losing a machine is unsafe, so is losing its zone, and there is a finding already.
   if (status.safety?.isSafe !== true || status.zoneSafety?.isSafe !== false) return [];
-  // Whoever runs in one zone has chosen that.
+  // A single zone is the operator's choice, so it only gets a note.
   const level = zonesIn(status).length > 1 ? 'warning' : 'note';
   const advice = 'to survive that, have replicas in two zones or more, and coordination servers in three';
   return [{ level, check: 'zones', text: zoneSafetyText(status) ?? '', advice }];

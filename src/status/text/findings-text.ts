@@ -22,7 +22,7 @@ const TONE_COLORS: Readonly<Record<Headline['tone'], Color>> = {
 
 const LEVEL_WIDTH = 9;
 
-/** In the status. Further problems are only counted. */
+/** The maximum number of problems that the status shows. Further ones are only counted. */
 const SHOWN_MAX = 5;
 
 const headLine = ({ condition, effect, tone }: Headline, paint: Paint): string =>
@@ -33,7 +33,7 @@ const causeLine = ({ level, check, text }: Finding, paint: Paint): string =>
 
 const adviceLine = ({ advice }: Finding): string => `${' '.repeat(LEVEL_WIDTH)}→ ${printable(advice)}`;
 
-/** For the status: advice only for the most urgent problem, and no notes. */
+/** The short form, for the status: advice only for the most urgent problem, and no notes. */
 export function briefLines({ headline, findings }: Diagnosis, paint: Paint): readonly string[] {
   const [first, ...others] = findings.filter(isProblem);
   if (first === undefined) return [headLine(headline, paint)];
@@ -49,7 +49,7 @@ export function briefLines({ headline, findings }: Diagnosis, paint: Paint): rea
   ];
 }
 
-/** For `doctor`. */
+/** The full form, for `doctor`: every finding with its advice. */
 export function findingsText({ headline, findings }: Diagnosis, paint: Paint, version?: string): string {
   const paragraphs = findings.map((finding) => `${causeLine(finding, paint)}\n${adviceLine(finding)}\n\n`);
   const countOf = (level: Level): number => findings.filter((one) => one.level === level).length;

@@ -7,7 +7,7 @@ import { listed } from '../diagnosis/finding.ts';
 import type { Paint } from './paint.ts';
 import { columns } from './table.ts';
 
-/** A terminal shows so many, the most urgent ones. */
+/** The maximum number of indexes that a terminal shows. The most urgent ones come first. */
 const PRINTED_MAX = 20;
 
 export const INDEX_HEADINGS = ['Index', 'Documents', 'Memory', 'Failures', 'State'];
@@ -44,7 +44,7 @@ function troubleOf({ state, progress, address }: Copy): readonly string[] {
   return state === 'over-limit' ? [`over --index-memory at ${address}`] : [];
 }
 
-/** Begins with an empty line. Without indexes the text is empty. */
+/** The table of indexes, preceded by an empty line. Without indexes the text is empty. */
 export function indexesText(status: Status, paint: Paint): string {
   const rows = indexRowsOf(status).slice(0, PRINTED_MAX);
   if (rows.length === 0) return '';

@@ -1,7 +1,7 @@
 /** The voters of the metadata log (journal), in words for people. */
 import type { Keeping } from '../../common/message/admin.ts';
 
-/** How the coordination server and its directory are called. `address`: where it is, if there are several. */
+/** The name of a coordination server and its directory in messages. `address` is given if there are several servers. */
 export const serverName = (address?: string): string =>
   address === undefined ? 'the coordination server' : `coordination server ${address}`;
 

@@ -1,5 +1,6 @@
 /**
- * Renders phrases and events for people. One Redis knows a machine by one name: its address for clients.
+ * Renders phrases and events for people. A cluster that acts as one Redis calls each machine by its address for
+ * clients.
  *
  *     slave 10.0.0.1-6379, coordination server 10.0.0.1:16379   ──►   10.0.0.1:6379
  *
@@ -13,7 +14,7 @@ import { joined, named, partsOf, type Phrase, phrase, ringText } from '../../com
 
 export type Wording = (said: Phrase) => string;
 
-/** A ring keeps its words. */
+/** The renderer for this cluster's phrases. Those of a ring are left as they are. */
 export function wordingOf(status: Status | undefined): Wording {
   if (status === undefined || !isOneRedis(status)) return ringText;
   const machines = machinesByName(status);
@@ -42,7 +43,7 @@ export const phraseOf = ({ parts, text, slave }: ClusterEvent): Phrase =>
     ' ',
   );
 
-/** The same events, with texts for people. */
+/** The events, with their texts reworded if the cluster acts as one Redis. */
 export function wordedEvents(
   events: readonly ClusterEvent[],
   status: Status | undefined,

@@ -2,10 +2,10 @@
 import type { Safety, Status } from '../../common/message/admin.ts';
 import { wordingOf } from './machine-words.ts';
 
-/** Whether it is safe to lose a machine. Undefined: the server is of an earlier version, and does not say. */
+/** Says whether it is safe to lose a machine. Undefined if the server is of an earlier version, and does not tell. */
 export const safetyText = (status: Status): string | undefined => lossText(status, status.safety, 'machine');
 
-/** The same for a zone. Undefined also if none is named. */
+/** Says whether it is safe to lose a zone. Undefined if the server does not tell, or no zone is named. */
 export const zoneSafetyText = (status: Status): string | undefined =>
   lossText(status, status.zoneSafety, 'zone');
 

@@ -1,5 +1,6 @@
 /**
- * The tables of the status. One Redis has one of machines; a ring has its slaves, and then where they run.
+ * The tables of the status. A cluster that acts as one Redis lists its machines; a ring lists its slaves, and where
+ * they run.
  *
  *     MACHINE        ROLE    KEYS  CLIENTS  MEMORY    DISK FREE
  *     10.0.0.1:6379  master  1234  12       81.0 MiB  40.2 GiB
@@ -36,10 +37,10 @@ const COLORS: Readonly<Record<SlaveState | ServerState | Role, Color>> = {
   unknown: 'dim',
 };
 
-/** Later than this, an event loop is worth a note. */
+/** The event loop lag from which a slave gets a note. */
 const LAG_MS_MIN = 100;
 
-/** An undefined cell is not known, or has nothing. `false` is a column that would say nothing. */
+/** An undefined cell is unknown or empty. A column that is `false` is left out. */
 type Column<Row> = false | readonly [head: string, cellOf: (row: Row) => string | number | undefined];
 
 function tableOf<Row>(rows: readonly Row[], all: readonly Column<Row>[]): string {
@@ -63,7 +64,7 @@ const versionsIn = ({ slaves, coordination }: Status): readonly string[] => [
   ...new Set([coordination, ...slaves].flatMap((server) => server?.version ?? [])),
 ];
 
-/** Undefined if there are several. Then tables and findings name that of each machine. */
+/** Names the version that all servers run. Undefined if they differ; tables and findings then name each machine's. */
 export function versionText(status: Status): string | undefined {
   const [only, other] = versionsIn(status);
   return only === undefined || other !== undefined ? undefined : `all servers run Piazza ${only}`;

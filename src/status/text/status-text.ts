@@ -17,7 +17,7 @@ import { waitingText } from '../../common/text/waiting-text.ts';
 /** Lost partitions beyond this number are only counted. */
 const LOST_SHOWN_MAX = 8;
 
-/** Undefined: there is nothing to say. */
+/** A line of detail, which is left out if its text is undefined. */
 type Detail = readonly [text: string | undefined, color: Color];
 
 /** `progress`: a line about the progress of the healing. */
