@@ -14,7 +14,7 @@ export function takeStored(all: Iterable<StoredRecord>, limit: RangeLimit): read
   return take(all, (record) => record, limit);
 }
 
-/** The same for keys that are names. */
+/** Like `takeStored`, for entries whose keys are latin1 strings. */
 export function takeRecords(
   entries: Iterable<readonly [string, Buffer]>,
   limit: RangeLimit,

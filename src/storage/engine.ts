@@ -41,9 +41,12 @@ export interface EngineOptions {
   readonly durability: Durability;
   /** Keys that begin with this letter are a log, which is read only at the start (`wal/records.ts`). */
   readonly logLetter?: string | undefined;
-  /** Whether the space for two segments is taken from the start. So a store of small records goes on when others have filled the disk. */
+  /**
+   * Whether the space for two segments is allocated up front, so that a store of small records goes on when the disk is
+   * full.
+   */
   readonly isReserved?: boolean;
-  /** Whether the log is written past the page cache, with 'fsync' and where that can be. */
+  /** Whether the log bypasses the page cache. This applies only with 'fsync', and where the system supports it. */
   readonly isDirect?: boolean;
   /**
    * Whether commits must wait, because their effects pile up somewhere else. It is called again after tables have been
@@ -56,15 +59,18 @@ export interface EngineOptions {
   readonly onChecked?: (trouble: string | undefined) => void;
   /** The pause between two runs of `checkFiles`. By default, it does not run by itself. */
   readonly checkEveryMs?: number;
-  /** Whether a log that lacks something is read as far as it goes. The next start takes it for whole. */
+  /** Whether an incomplete log is accepted, and read as far as possible. The next start then takes it for complete. */
   readonly isSalvaging?: boolean;
   /** Called when writes begin to wait for space on the disk, and when they go on. */
   readonly onFull?: (isFull: boolean) => void;
   /** Called once, in a later turn, when a read or a check finds a damaged file. The store goes on as far as it can. */
   readonly onDamage?: (why: string) => void;
-  /** Called when a check finds records of the log damaged. If all present ones are deleted within seconds, that does no harm. */
+  /**
+   * Called when a check finds damaged log records. That is harmless if all present log records are deleted within
+   * seconds.
+   */
   readonly onLogDamage?: (why: string) => void;
-  /** Called once. The store does nothing afterwards. */
+  /** Called once, when the store fails. It does nothing afterwards. */
   readonly onFailure: (error: StoreFailure) => void;
 }
 
@@ -91,7 +97,7 @@ export class StorageEngine implements OrderedStore {
   readonly #commits: GroupCommit;
   readonly #watch: FileWatch;
   #failure: StoreFailure | undefined;
-  /** Set once `close` has begun. Lets it look again whether it can go on. */
+  /** Set once `close` has begun. Wakes `close`, which then checks whether it can go on. */
   #wakeClose: (() => void) | undefined;
   #isClosed = false;
   #hasToldDamage = false;
@@ -164,7 +170,7 @@ export class StorageEngine implements OrderedStore {
     return this.#watch.check();
   }
 
-  /** The space in LMDB's file. Undefined: the store has failed, or is closed. */
+  /** The used and the reusable space in LMDB's file. Undefined if the store has failed, or is closed. */
   get space(): Pick<Lmdb['file'], 'tablesBytes' | 'reusableBytes'> | undefined {
     return this.#failure !== undefined || this.#isClosed ? undefined : this.#lmdb.file;
   }
@@ -202,7 +208,7 @@ export class StorageEngine implements OrderedStore {
       yield* until((resolve) => (this.#wakeClose = () => this.#platform.loop.soon(resolve)));
   }
 
-  /** For an operator who wants to go back to an earlier version. */
+  /** Writes the records back into LMDB, so that an operator can downgrade to a version that keeps them there. */
   #writeBack(): void {
     try {
       this.#lmdb.earlier.writeBack(this.#log.records);
@@ -252,7 +258,10 @@ export class StorageEngine implements OrderedStore {
     invariant(!this.#isClosed, 'a store that is closed is not read');
   }
 
-  /** After it has failed to write its root page, LMDB refuses reads, too. */
+  /**
+   * Runs a read of LMDB, and fails the store on an error. After it has failed to write its root page, LMDB refuses
+   * reads, too.
+   */
   #reading<Result>(read: () => Result): Result {
     this.#checkUsable();
     try {

@@ -14,20 +14,20 @@ const FULL_NUMBERS = [28, 122, 69];
 /** Node names the errors of the system, LMDB gives their numbers. */
 const FULL_CODES: readonly unknown[] = ['ENOSPC', 'EDQUOT', ...FULL_NUMBERS];
 
-/** LMDB says this, "input/output error", also when the disk took only the first part of a write because it is full. */
+/** `EIO`, which LMDB also reports when a full disk has taken only the first part of a write. */
 const SHORT_WRITE_CODE = 5;
 
 const LOOK_MS = 250;
 
-/** With less than this, another try is not worth it. */
+/** With less free space than this, another try is not worth it. */
 const FREE_BYTES_MIN = 1_048_576;
 
-/** It is tried after this time in any case: a quota has space of its own. */
+/** After this many checks of the free space, the work is retried in any case, since a quota has its own free space. */
 const LOOKS_MAX = 40;
 
 /**
- * A thin volume says that it has space when it has none. So each try that fails is followed by a longer pause, up to this
- * one. LMDB prints a line for each.
+ * The longest pause between retries. A thin volume reports free space when it has none, so the pause grows with each
+ * failed try. LMDB prints a line for each failure.
  */
 const PAUSE_MS_MAX = 4_000;
 
@@ -42,7 +42,7 @@ export class FullDisk {
     this.#onChange = onChange;
   }
 
-  /** Does work that can be repeated as it is. */
+  /** Runs `work`, and repeats it while the disk is full. The work must be safe to repeat. */
   *attempt<Result>(work: () => Task<Result>): Task<Result> {
     try {
       return yield* work();

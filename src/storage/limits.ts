@@ -1,10 +1,12 @@
-/** The sizes at which the storage engine changes its ways. The simulation lowers them, so that small stores reach them, too. */
+/** The thresholds of the storage engine. The simulation lowers them, so that small stores reach them, too. */
 import { scaledToMemory } from '../common/memory-limit.ts';
 
 export interface StorageLimits {
   /** The usual size of a segment of the WAL. */
   readonly segmentBytes: number;
-  /** A start writes this much of the WAL again. Otherwise each start would leave a segment behind. */
+  /**
+   * A start copies up to this much of the WAL into its new segment. Otherwise each start would leave a segment behind.
+   */
   readonly mergedBytes: number;
   /** With the durability 'os', the WAL is flushed after this many bytes. */
   readonly unflushedBytes: number;
@@ -15,19 +17,25 @@ export interface StorageLimits {
   readonly direct: DirectLimits;
   /** A transaction takes no more commits when it has this many changes, which take about a millisecond to prepare. */
   readonly transactionChanges: number;
-  /** The same in bytes: the pages of a transaction are in memory until it has been written. */
+  /**
+   * A transaction takes no more commits when it has this many bytes, since its pages stay in memory until it is
+   * written.
+   */
   readonly transactionBytes: number;
   /** The largest size of the key index. */
   readonly indexBytesMax: number;
-  /** One turn holds this many keys against the index, which takes about a millisecond. */
+  /** One event-loop turn checks or updates this many keys in the index, which takes about a millisecond. */
   readonly indexedKeys: number;
   /** A start reads tables up to this size, in a few seconds. Larger ones get a deferred check. */
   readonly checkedBytesMax: number;
-  /** The deferred check is given up when the keys that were written meanwhile take more. */
+  /** The deferred check is given up when the keys that were written meanwhile take more bytes than this. */
   readonly checkBacklogBytesMax: number;
   /** One turn copies this many before-images for a long snapshot. */
   readonly imageSlice: { readonly keys: number; readonly bytes: number };
-  /** When the keys that wait for their before-images take more, a snapshot stays at its version, and LMDB's file grows instead. */
+  /**
+   * When the keys that wait for their before-images exceed this, a snapshot stays at its version, and LMDB's file grows
+   * instead.
+   */
   readonly imageBacklogBytesMax: number;
 }
 

@@ -17,7 +17,7 @@ interface Parts {
   readonly log: SegmentLog;
 }
 
-/** Returns what is damaged, if the store can go on with that. Otherwise it throws. */
+/** Returns a description of damage with which the store can go on, if there is any. Throws for all other damage. */
 export function startStore(parts: Parts, isSalvaging: boolean): string | undefined {
   const { lmdb, log } = parts;
   const { earlier } = lmdb;
@@ -39,11 +39,13 @@ export function startStore(parts: Parts, isSalvaging: boolean): string | undefin
     : lmdb.damage;
 }
 
-/** 0 if an earlier version has run since, which has begun a later segment. */
+/**
+ * LMDB's last durable transaction, by the mark file; 0 if an earlier version has run since, and begun a later segment.
+ */
 const markedTransactionOf = ({ marks: { found } }: SegmentLog, { lastNumber }: LogFinding): number =>
   found?.log.number === lastNumber ? found.transaction : 0;
 
-/** What was written back is in the segments, too. Only there do its keys have checksums. */
+/** The log, if it is complete. It is preferred to the records written back to LMDB, whose keys have no checksums. */
 function wholeIn(finding: LogFinding): RecoveredStore | undefined {
   try {
     return finding.whole();

@@ -11,15 +11,18 @@ import type { Change, OrderedStore, RangeLimit, StoredRecord } from '../common/s
 export interface Job {
   readonly kind: 'job';
   readonly plan: unknown;
-  /** The memory moves to that thread with the plan. */
+  /** The memory that is transferred to the thread with the plan. */
   readonly memory: readonly ArrayBuffer[];
   readonly keys: number;
   readonly bytes: number;
-  /** Whether it needs a transaction of its own, because it reads what the job before may write. In a shared one, all read first. */
+  /**
+   * Whether the job needs its own transaction, because it reads what the job before may write. In a shared one, all
+   * read first.
+   */
   readonly isAlone?: boolean;
-  /** True for each key of the store that it changes, and for few others. */
+  /** True for each key that the job changes, and for few others. */
   mayChange(key: Buffer): boolean;
-  /** Called with the `result` of its work, before any change can be read. */
+  /** Called with the `result` of the job's `Work`, before any change can be read. */
   onResult(result: unknown): void;
 }
 
@@ -39,7 +42,7 @@ export interface WritableTree {
   remove(key: Buffer): void;
 }
 
-/** What that thread makes of a plan. */
+/** The reads and writes that the store's thread derives from a job's plan. */
 export interface Work {
   readonly result: unknown;
   read(tree: ReadableTree): void;
@@ -64,29 +67,32 @@ export interface StoreSnapshot extends Pick<OrderedStore, 'get' | 'range'> {
 
 /** A snapshot that costs only as much space as the records that change while they are needed. */
 export interface LongSnapshot extends StoreSnapshot {
-  /** Why it could not be kept. Then it must not be read. */
+  /** Why the snapshot could not be kept. If this is set, it must not be read. */
   readonly failure: string | undefined;
-  /** Runs `read`. Undefined: its ranges take too long for one turn, and get further if it is repeated. */
+  /** Runs `read`. Returns undefined if its ranges take too long for one turn; each repetition then gets further. */
   attempt<Result>(read: () => Result): Result | undefined;
 }
 
 /** A record on its way from the disk to memory. */
 export interface Prefetch {
-  /** To be asked until it is, since each call starts the next read. */
+  /** Poll this until it returns true, since each call starts the next read. */
   isDone(): boolean;
 }
 
 /** The store of a slave's tables. */
 export interface TableStore extends OrderedStore {
-  /** True once it drops commits because of damage, and none is being written. One that is not done by then never will be. */
+  /**
+   * True once the store drops commits because of damage, and writes none. A commit that is not done by then never will
+   * be.
+   */
   readonly isDroppingCommits: boolean;
-  /** Whether it has a thread for jobs, or can start one. */
+  /** Whether the store has a thread for jobs, or can start one. */
   readonly runsJobs: boolean;
-  /** A count that changes while that thread works, and stands still while the thread waits for the disk. */
+  /** A count that changes while the job thread works, and stands still while it waits for the disk. */
   readonly jobProgress: number | undefined;
-  /** To be called before a job is committed. Returns whether it may be. */
+  /** To be called before a job is committed. Returns whether jobs can run. */
   startJobs(): boolean;
-  /** Whether a start would leave the check of so much data for later. */
+  /** Whether the tables are so large that a start may defer their check. */
   readonly isLarge: boolean;
   /** Set if this start has left the check for later. */
   readonly deferredCheck: DeferredCheck | undefined;
@@ -97,16 +103,21 @@ export interface TableStore extends OrderedStore {
   readonly isCold: boolean;
   /** Begins to read what `get` needs. Undefined if that is in memory. It never throws for damage or a failure. */
   prefetch(key: Buffer): Prefetch | undefined;
-  /** Likewise for `range`, and what follows it. Returns how many of its first records are in memory. Undefined: all. */
+  /**
+   * Like `prefetch`, for `range` and what follows it. Returns how many of the first records are in memory; undefined if
+   * all are.
+   */
   prefetchRange(from: Buffer, to: Buffer, limit: RangeLimit): number | undefined;
-  /** Likewise for a reader that waits for all of the range. */
+  /** Like `prefetch`, for a reader that waits for a whole range. */
   prefetchScan(from: Buffer, to: Buffer, limit: RangeLimit): Prefetch | undefined;
   /** Whether `has` may have to read the disk. */
   readonly lacksIndex: boolean;
   /** Often much faster than `get`. */
   has(key: Buffer): boolean;
   snapshot(): StoreSnapshot;
-  /** A key for which `isNeeded` has once been false may show later commits. Undefined: use `snapshot`. */
+  /**
+   * A key for which `isNeeded` has once been false may show later commits. If this returns undefined, use `snapshot`.
+   */
   longSnapshot(isNeeded: (key: Buffer) => boolean): LongSnapshot | undefined;
   /**
    * Like `range`, but it checks every page on its way, and so cannot crash on a damaged file. It is for the scrub.
@@ -126,12 +137,12 @@ export interface DeferredCheck {
 export interface Audit {
   /** Gets each record once. Returns whether it is intact. */
   take(record: StoredRecord): boolean;
-  /** Plain data. */
+  /** The result must be plain data, since it is sent to another thread. */
   readonly result: unknown;
 }
 
 export interface SalvagedRange {
-  /** The caller must check each against its checksum. */
+  /** The caller must check each record against its checksum. */
   readonly records: readonly StoredRecord[];
   /** False if damage was passed over. */
   readonly isComplete: boolean;

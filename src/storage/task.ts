@@ -5,7 +5,7 @@
  * simulation can run it one event at a time. Unlike an async function, a task does nothing until it is run or delegated to.
  */
 
-/** Begins something, and calls one of the two when that has ended. Only the first call counts. */
+/** Begins an operation, and calls `resolve` or `reject` when it has ended. Only the first call counts. */
 type Wait<Result> = (resolve: (result: Result) => void, reject: (error: unknown) => void) => void;
 
 export type Task<Result = void> = Generator<Wait<unknown>, Result, unknown>;

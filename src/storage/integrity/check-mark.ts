@@ -10,7 +10,7 @@ export const CHECK_MARK_FILE = 'unchecked';
 
 export const hasCheckMark = (files: Files): boolean => files.has(CHECK_MARK_FILE);
 
-/** If the disk refuses, the next start is slower, or leaves the check to its thread. */
+/** Creates or removes the mark. Disk errors are ignored: at worst the next start is slower, or defers the check. */
 export function setCheckMark(files: Files, isSet: boolean): void {
   try {
     if (isSet) files.open(CHECK_MARK_FILE).close();
@@ -20,10 +20,10 @@ export function setCheckMark(files: Files, isSet: boolean): void {
   }
 }
 
-/** When an open store has that file. */
+/** Sets and removes the mark file while a store is open. */
 export class CheckMark {
   readonly #files: Files;
-  /** Whether it is there for the transaction under way. */
+  /** Whether the mark was set for the transaction under way. */
   #isForWrite = false;
   #isKept = false;
   #isClosing = false;
@@ -32,12 +32,12 @@ export class CheckMark {
     this.#files = files;
   }
 
-  /** Unless damage was found. */
+  /** Removes the mark, unless damage was found. */
   remove(): void {
     if (!this.#isKept) setCheckMark(this.#files, false);
   }
 
-  /** After damage. A start checks a small store anyway. */
+  /** Sets the mark for good, after damage was found. A small store needs none, since every start checks it. */
   keep(isLarge: boolean): void {
     if (isLarge && !this.#isKept) setCheckMark(this.#files, true);
     this.#isKept = true;
@@ -53,7 +53,10 @@ export class CheckMark {
     this.#isForWrite = false;
   }
 
-  /** A stop may be cut short in a long checkpoint. That is no crash of LMDB, and must not cost the next start the whole check. */
+  /**
+   * Stops marking writes. A shutdown may be killed in a long checkpoint, which must not cost the next start a full
+   * check.
+   */
   beginClose(): void {
     this.#isClosing = true;
     this.endWrite();

@@ -15,10 +15,13 @@ import { inSlices, type Pacing } from './in-slices.ts';
 import { KeyIndex } from './key-index.ts';
 import type { CheckAnswer } from './table-check.ts';
 
-/** LMDB reuses no page while the version is held. The file may grow by so much, or by a tenth. */
+/** LMDB reuses no page while the version is held. The file may grow by this much, or by a tenth if that is more. */
 const GROWTH_BYTES_MAX = 2 * 2 ** 30;
 
-/** Free pages count as growth, or each restart would add as much again. But a large value may fit into none of them. */
+/**
+ * The least growth that is allowed. Free pages are deducted from the allowance, or each restart would add as much
+ * again. But a large value may fit into none of them.
+ */
 const GROWTH_BYTES_MIN = 128 << 20;
 
 const WRITING_PAUSE_MS = 2;
@@ -27,7 +30,7 @@ export interface CheckOptions extends Pacing {
   readonly start: StartCheck;
   /** The random factors of the index. */
   readonly random: Buffer;
-  /** `trouble`: why it was given up. */
+  /** Called when the check is over. `trouble` says why it was given up, if it was. */
   readonly onOver: (trouble: string | undefined) => void;
 }
 
@@ -47,7 +50,7 @@ export class BackgroundCheck implements DeferredCheck {
   readonly #options: CheckOptions;
   readonly #tables: Checked;
   readonly #lastPageMax: number;
-  /** What was written since that version (`key-heads.ts`). */
+  /** The keys written since the version that is being checked (`key-heads.ts`). */
   readonly #backlog = new Deque<Uint8Array>();
   #backlogBytes = 0;
   readonly #thread: RunningCheck;
@@ -72,7 +75,7 @@ export class BackgroundCheck implements DeferredCheck {
   /** A transaction has ended. */
   noteWritten(heads: () => Uint8Array): void {
     if (this.isOver) return;
-    // A copy, since they may lie in a larger buffer.
+    // Copy the keys, since they may lie in a larger buffer.
     const copy = new Uint8Array(heads());
     this.#backlog.push(copy);
     this.#backlogBytes += copy.length;

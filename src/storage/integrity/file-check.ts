@@ -10,21 +10,24 @@ import { damage, EMPTY_TREE, META_PAGES, plainTreeAt, type Tree, TREE_BYTES, u64
 import { checkPlace, type Overflow, Page, type PageRef, type TreeKind } from '../lmdb/page.ts';
 import { valueOf, type Version } from '../lmdb/tree-reader.ts';
 
-/** So many pages of a level are sorted together. Their parents are in memory meanwhile. */
+/** How many pages of a level are sorted together. Their parents are in memory meanwhile. */
 const BATCH_PAGES = 32_768;
 
 const READ_BYTES_MAX = 1_048_576;
 
-/** Reading so many needless pages is quicker than another read. */
+/** Reading up to this many needless pages is quicker than another read. */
 const GAP_PAGES_MAX = 8;
 
 /** Pages that a transaction takes and gives back are never written, so a sound file may end before its last page. */
 const UNWRITTEN_PAGES_MAX = 1 << 20;
 
-/** A free list has empty entries, and may name a page twice. But it has fewer than so many for each page of the file. */
+/** The most free-list entries for each page of the file. The list has empty entries, and may name a page twice. */
 const FREE_LIST_SLACK = 8;
 
-/** The value is cut to `HEAD_BYTES` if it has pages of its own, and undefined if it is behind its key. */
+/**
+ * `head` is the first `HEAD_BYTES` of a value on overflow pages, and undefined if the value is in the page, after its
+ * key.
+ */
 export type OnRecord = (page: Page, index: number, head: Buffer | undefined) => void;
 
 export const HEAD_BYTES = 4;
@@ -66,7 +69,7 @@ export class FileCheck {
     this.#walk(tree, 'records', onRecord);
   }
 
-  /** Holds the free pages against the trees that were checked before. */
+  /** Checks that no free page is used by the trees that were checked before. */
   checkFreeList(): void {
     const { meta } = this.#version;
     const runs: Overflow[] = [];

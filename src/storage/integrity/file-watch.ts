@@ -1,8 +1,9 @@
 /**
  * Looks now and then whether the next start would find a store's files whole (I14).
  *
- * A new segment has all small records again. So a damaged one is mended by beginning another. If it holds records of the
- * log, the store's user is asked to delete them. It is damage only if they are still there at the next check.
+ * Each new segment repeats all small records (`wal/records.ts`), so a damaged segment is mended by beginning another.
+ * If it holds log records, the store's user is asked to delete them. It counts as damage only if they are still there
+ * at the next check.
  */
 import type { EventLoop } from '../platform.ts';
 import { runTask, type Task } from '../task.ts';
@@ -12,19 +13,24 @@ import type { SegmentLog } from '../wal/segment-log.ts';
 export interface Watched {
   readonly log: Pick<SegmentLog, 'parts' | 'endSegment' | 'marks'>;
   checkTables(): void;
-  /** Only whether their file still has its name. */
+  /** Checks only that the tables' file was not deleted or replaced. */
   checkName(): void;
-  /** Commits nothing, and ends when that is on disk. */
+  /** Makes an empty commit, and ends when that is on disk. */
   flush(): Task;
   logDamaged(why: string): void;
   damaged(why: string): void;
   failed(error: unknown): void;
 }
 
-/** The time for a checkpoint of all tables, on a slow disk. */
+/**
+ * How long the store's user has to delete damaged log records: enough for a checkpoint of all tables on a slow disk.
+ */
 const DELETING_MS = 10_000;
 
-/** A deleted directory takes writes as before, and each counts as a copy on disk. To look costs two system calls. */
+/**
+ * How often to check that the file still exists, which costs two system calls. Writes to deleted files succeed, and
+ * would count as durable.
+ */
 const NAME_EVERY_MS = 1_000;
 
 export class FileWatch {
@@ -96,7 +102,7 @@ export class FileWatch {
 
   *#reportNeeded(): Task {
     if (this.#damaged.length === 0) return;
-    // A segment is free only after a flush that began behind the deletion.
+    // A segment is free only after a flush that began after the deletion.
     yield* this.#store.flush();
     const needed = this.#damaged.splice(0).find(({ part }) => part.isNeeded());
     if (needed === undefined) return;

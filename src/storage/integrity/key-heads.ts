@@ -1,5 +1,6 @@
 /**
- * Keys with the heads of their values (`key-index.ts`), in one buffer. So a thread tells what it has read or written.
+ * Packs keys and the heads (first four bytes) of their values into one buffer. A thread uses it to report what it has
+ * read or written (`key-index.ts`).
  *
  *     u16 length │ u8 whether there is a value │ i32 head │ key
  */
@@ -14,7 +15,7 @@ export class KeyHeads {
   #bytes = Buffer.alloc(BYTES_AT_FIRST);
   #end = 0;
 
-  /** It has its memory for itself. */
+  /** The packed entries. The buffer shares its memory with no other, so it can be transferred to another thread. */
   get packed(): Buffer {
     return this.#bytes.subarray(0, this.#end);
   }
@@ -41,20 +42,20 @@ export function headsOf(changes: readonly Change[]): Buffer {
   return heads.packed;
 }
 
-/** Reads them, one after the other. */
+/** Reads the packed entries, one after the other. */
 export class KeyHeadReader {
   readonly bytes: Buffer;
-  /** Where the key is. */
+  /** The position of the current key in `bytes`. */
   from = 0;
   to = 0;
-  /** Undefined: there is no value. */
+  /** The head of the current value; undefined if the key has no value. */
   head: number | undefined = undefined;
 
   constructor({ buffer, byteOffset, length }: Uint8Array) {
     this.bytes = Buffer.from(buffer, byteOffset, length);
   }
 
-  /** Returns false if there is none. */
+  /** Moves to the next entry. Returns false if there is none. */
   next(): boolean {
     const { bytes, to: at } = this;
     if (at === bytes.length) return false;

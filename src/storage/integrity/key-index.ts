@@ -1,7 +1,8 @@
 /**
- * Which keys the tables have, in memory: for each a hash of 96 bits, and the first four bytes of its value, which are a
- * record's checksum. Reads from LMDB are held against it, so a damaged page can neither hide a key nor bring one back (I13).
- * The scrub would find that too late: meanwhile a write spreads the miss to sound replicas.
+ * An index in memory of the tables' keys: for each a hash of 96 bits, and the *head* of its value: the first four
+ * bytes, which are a record's checksum. Reads from LMDB are checked against the index, so a damaged page can neither
+ * hide a key nor bring one back (I13). The scrub would find that too late: meanwhile a write spreads the miss to sound
+ * replicas.
  *
  *      slot   │ hash │ hash │ hash, never 0 │ head of the value │        open addressing, with linear probing
  *
@@ -25,10 +26,10 @@ interface Shard {
   count: number;
 }
 
-/** Plain data, which another thread may have filled. */
+/** The contents of an index as plain data, so that another thread can build them. */
 export type Shards = (Shard | undefined)[];
 
-/** A key between two positions, and the head of its value. Undefined: it is deleted. */
+/** The key between two positions in `bytes`, and the head of its value, which is undefined for a deleted key. */
 interface KeyHead {
   readonly bytes: Buffer;
   readonly from: number;
@@ -36,10 +37,10 @@ interface KeyHead {
   readonly head: number | undefined;
 }
 
-/** So much of each value is noted. */
+/** How many bytes of each value the index keeps. */
 export const HEAD_BYTES = 4;
 
-/** Of the value between these positions. */
+/** The head of the value between `from` and `to`, as an integer. */
 export function headOf(bytes: Buffer, from = 0, to = bytes.length): number {
   if (to - from >= HEAD_BYTES) return bytes.readInt32LE(from);
   return to === from ? 0 : bytes.readIntLE(from, to - from);
@@ -53,7 +54,10 @@ export class KeyIndex {
   /** The hash of the key that was last looked for. */
   readonly #hash = new Int32Array(LANES);
 
-  /** `random`: `FACTOR_BYTES` of them. An index that would outgrow `bytesMax` is dropped. `shards`: of one with the same `random`. */
+  /**
+   * `random` has `FACTOR_BYTES` random bytes. An index that would outgrow `bytesMax` is dropped. `shards` must come
+   * from an index with the same `random`.
+   */
   constructor(random: Buffer, bytesMax: number, shards: Shards = []) {
     this.#factors = Int32Array.from({ length: FACTOR_BYTES / 4 }, (_, index) =>
       random.readInt32LE(4 * index),
@@ -69,7 +73,7 @@ export class KeyIndex {
     return this.#shards;
   }
 
-  /** Then it knows nothing any more. */
+  /** A dropped index knows no keys, and agrees with every read. */
   get isDropped(): boolean {
     return this.#shards === undefined;
   }
@@ -78,12 +82,12 @@ export class KeyIndex {
     this.#shards = undefined;
   }
 
-  /** Whether a read has given what is noted here. `value` is undefined if it has found nothing. */
+  /** Whether the result of a read matches the index. `value` is undefined if the read has found nothing. */
   agrees(key: Buffer, value: Buffer | undefined): boolean {
     return this.agreesAt(key, value && headOf(value), 0, key.length);
   }
 
-  /** The same for the key between these positions, and the head of its value. */
+  /** Like `agrees`, for the key between `from` and `to`, and the head of its value. */
   agreesAt(bytes: Buffer, head: number | undefined, from: number, to: number): boolean {
     if (this.#shards === undefined) return true;
     const { slots } = this.#shardOf(bytes, from, to);
@@ -96,7 +100,7 @@ export class KeyIndex {
     else this.set(bytes, head, from, to);
   }
 
-  /** The key is between these positions. */
+  /** Adds or updates the key between `from` and `to`. */
   set(bytes: Buffer, head: number, from = 0, to = bytes.length): void {
     if (this.#shards === undefined) return;
     const shard = this.#shardOf(bytes, from, to);
@@ -117,7 +121,7 @@ export class KeyIndex {
     let gap = this.#placeIn(slots);
     if (slots[gap + 2] === 0) return;
     shard.count -= 1;
-    // Later slots move up if their search passes the gap.
+    // Later entries move into the gap if their probe sequence passes it.
     for (let at = (gap + WORDS) & mask; slots[at + 2] !== 0; at = (at + WORDS) & mask) {
       if (((at - homeOf(slots[at] ?? 0, mask)) & mask) < ((at - gap) & mask)) continue;
       copySlot(slots, at, slots, gap);
@@ -132,7 +136,7 @@ export class KeyIndex {
     let b = 0;
     let c = 0;
     for (let at = from, factor = 0; at < to; at += 1, factor += LANES) {
-      // A zero at the end counts, too.
+      // Add 1, so that trailing zero bytes change the hash, too.
       const byte = (bytes[at] ?? 0) + 1;
       a = (a + Math.imul(byte, factors[factor] ?? 0)) | 0;
       b = (b + Math.imul(byte, factors[factor + 1] ?? 0)) | 0;

@@ -21,7 +21,7 @@ import { HEAD_BYTES, headOf, type KeyIndex } from './key-index.ts';
 /** `MDB_PAGE_NOTFOUND` and `MDB_CORRUPTED`. A page that is twice in the free list has no code of its own. */
 const DAMAGE_CODES: readonly unknown[] = [-30_797, -30_796];
 
-/** Of a key, in a message. */
+/** How many bytes of a key an error message shows. */
 const SHOWN_BYTES = 64;
 
 export const saysDamaged = (error: unknown): error is Error =>
@@ -39,10 +39,10 @@ export interface Sources {
 
 /** Each read throws `BrokenStore` for damage. */
 export class TableReads {
-  /** Whether the map is left alone. */
+  /** Whether reads avoid LMDB's map, because the tables are damaged or unchecked. */
   isSuspect = false;
   #sources: Sources;
-  /** Those of the transaction under way. A read may see them, or not yet. */
+  /** The changes of the transaction under way. A read may see them, or not yet. */
   #changes: readonly Change[] = [];
   #changed: ReadonlySet<string> | undefined;
   #jobs: readonly Job[] = [];
@@ -65,7 +65,7 @@ export class TableReads {
     return value;
   }
 
-  /** Not for a key that the transaction under way changes. */
+  /** Must not be called for a key that the transaction under way changes. */
   has(key: Buffer): boolean {
     const { index } = this.#sources;
     return this.isSuspect || index.isDropped ? this.get(key) !== undefined : !index.agrees(key, undefined);
@@ -75,13 +75,16 @@ export class TableReads {
     return !this.#sources.index.isDropped;
   }
 
-  /** In a snapshot of the map. Its old pages were checked when they were changed, and it shares the others with the file. */
+  /**
+   * Reads a key in a snapshot of the map. Its old pages were checked when they were changed, and it shares the others
+   * with the file.
+   */
   getIn(view: Pick<MappedTree, 'get'>, key: Buffer): Buffer | undefined {
     if (this.isSuspect) this.#reader.lookup(key, 0);
     return this.#mapped(view, key) ?? this.#missOfSnapshot(key);
   }
 
-  /** Likewise. */
+  /** Like `getIn`, for a range. */
   rangeIn(
     view: Pick<MappedTree, 'entries'>,
     from: Buffer,
@@ -92,7 +95,7 @@ export class TableReads {
     return mappedRange(view, { from, to }, limit, this.#reader);
   }
 
-  /** In a snapshot of the file. */
+  /** Reads a key in a snapshot of the file. */
   getOfVersion(reader: CheckedTree, key: Buffer): Buffer | undefined {
     return this.#unmapped(reader, key) ?? this.#missOfSnapshot(key);
   }
@@ -113,7 +116,10 @@ export class TableReads {
     return records;
   }
 
-  /** A damaged key that has left a range, but is still in order, stands right beside it. */
+  /**
+   * Checks the records around a bound. A key that damage has moved out of a range, but not out of order, lies right
+   * beside it.
+   */
   #checkBound(bound: Buffer): void {
     const { index } = this.#sources;
     if (index.isDropped) return void this.#unmapped(this.#reader, bound);
@@ -138,18 +144,18 @@ export class TableReads {
     this.#changed = undefined;
   }
 
-  /** A job has read this. */
+  /** Checks a job's read against the index. */
   checkRead({ bytes, head, from, to }: KeyHeadReader): void {
     if (!this.#sources.index.agreesAt(bytes, head, from, to))
       throw unexpected(bytes.subarray(from, to), head !== undefined);
   }
 
-  /** A job has written this. */
+  /** Enters a job's write into the index. */
   noteWritten(written: KeyHeadReader): void {
     this.#sources.index.note(written);
   }
 
-  /** It is done. */
+  /** Enters the changes of a finished transaction into the index. */
   settle(): void {
     const { index } = this.#sources;
     for (const change of this.#changes) {
@@ -172,7 +178,7 @@ export class TableReads {
     return index.isDropped ? checkedMiss(reader, key, isIntact) : reader.lookup(key).value;
   }
 
-  /** The index is ahead of a snapshot. If it has a key that the snapshot lacks, the key must be there now. */
+  /** Checks a miss in a snapshot. The index is newer, so if it has the key, the present version must have it, too. */
   #missOfSnapshot(key: Buffer): Buffer | undefined {
     const { index } = this.#sources;
     if (index.isDropped || !index.agrees(key, undefined)) this.get(key);
@@ -187,7 +193,7 @@ export class TableReads {
   }
 }
 
-/** As for `mappedRange`. */
+/** Reads a key through LMDB's map. `reader` finds out whether an error of LMDB comes from damage. */
 export function mappedGet(
   tree: Pick<MappedTree, 'get'>,
   key: Buffer,
@@ -216,7 +222,7 @@ const unexpected = (key: Buffer, isThere: boolean): BrokenStore =>
     `the record ${key.toString('hex', 0, SHOWN_BYTES)} ${isThere ? 'was not written so' : 'is missing'}`,
   );
 
-/** `reader` says whether an error of LMDB comes from damage. */
+/** Reads a range through LMDB's map. `reader` finds out whether an error of LMDB comes from damage. */
 export function mappedRange(
   tree: Pick<MappedTree, 'entries'>,
   { from, to }: { readonly from: Buffer; readonly to: Buffer },

@@ -114,7 +114,7 @@ export class DiskStore implements DurableStore {
     return mapSizeMax === undefined ? Infinity : Math.max(0, mapSizeMax - this.#treeBytes);
   }
 
-  /** A store that has failed or is closed has none. */
+  /** The unused space in LMDB's file; 0 if the store has failed or is closed. */
   get reusableBytes(): number {
     return this.#engine.space?.reusableBytes ?? 0;
   }

@@ -8,8 +8,8 @@ import { SegmentLog } from '../wal/segment-log.ts';
 import { platformIn } from './node-platform.ts';
 
 /**
- * Leaves a directory that no store has open to versions that keep the log in LMDB. Throws a `StoreFailure` if that is not
- * possible. The directory can still be opened here.
+ * Converts a closed store's directory for versions that keep the log in LMDB. Throws a `StoreFailure` if that is not
+ * possible. This version can still open the directory afterwards.
  */
 export async function leaveToEarlier(dir: string, letter: string | undefined): Promise<void> {
   const platform = platformIn(dir);

@@ -84,7 +84,7 @@ export function makeDirectory(dir: string, mode = 0o777): void {
     try {
       syncDirectory(dirname(made));
     } catch (error) {
-      // A parent that may be written to but not read cannot be opened for a flush, and some file systems have none.
+      // A parent that is writable but not readable cannot be opened, and some file systems cannot flush a directory.
       if (codeOf(error) !== 'EACCES' && codeOf(error) !== 'EINVAL') throw error;
     }
 }

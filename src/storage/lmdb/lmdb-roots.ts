@@ -38,7 +38,7 @@ export class LmdbRoots {
 
   /** Ends when both roots are on disk, which may be when a full disk has space again. */
   *settle(disk: FullDisk): Task {
-    // Read only once: what was dropped may be gone from memory, too.
+    // Read the roots only once: a failed flush may drop them from the page cache, too.
     const roots = this.#read();
     yield* disk.attempt(() => {
       this.#write(roots);
@@ -46,7 +46,7 @@ export class LmdbRoots {
     });
   }
 
-  /** The same, but blocks, and throws if the disk is full. */
+  /** Like `settle`, but blocks, and throws if the disk is full. */
   settleNow(): void {
     this.#write(this.#read());
     this.#file.flushNow();

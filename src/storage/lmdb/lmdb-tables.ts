@@ -3,11 +3,11 @@
  *
  *      commit ─► waiting ─► one transaction for all that have arrived in the meantime ─► on disk ─► done
  *
- * Its data remains in the log until it is done here, so no client waits for it, and it need not be written twice. It is
- * on disk when it is done, whatever the durability of the log. After a power failure, tables must not be ahead of their
- * log, so the log is synced first.
+ * A commit's data remains in the log until the commit is done here, so no client waits for it, and the tree needs no
+ * journal. A commit is on disk when it is done, whatever the durability of the log. After a power failure, tables must
+ * not be ahead of their log, so the log is synced first.
  *
- * Jobs are worked out and written by another thread (`jobs.ts`), so this one touches none of their pages.
+ * Jobs are worked out and written by another thread (`jobs.ts`), so the main thread touches none of their pages.
  *
  * Large ranges are deleted in steps, so that they do not block the event loop. A commit that deletes a range is
  * therefore written separately, and a crash may leave it half done.
@@ -47,10 +47,10 @@ import { firstOf, keysInSteps } from './steps.ts';
 
 interface Waiting {
   readonly changes: readonly Change[];
-  /** Instead of changes. */
+  /** A job, which takes the place of `changes`. */
   readonly job: Job | undefined;
   readonly done: () => void;
-  /** Whether a range is deleted in it, or its job says so. */
+  /** Whether the commit is written separately, because it deletes a range or its job asks for that. */
   readonly isAlone: boolean;
 }
 
@@ -66,9 +66,9 @@ export interface ParentStore {
   reading<Result>(read: () => Result): Result;
   failed(error: unknown): void;
   hasFailed(): boolean;
-  /** Then commits that wait are still written, but nothing may be read. */
+  /** A closed store still writes the commits that wait, but must not be read. */
   isClosed(): boolean;
-  /** Called once. */
+  /** Called once, when damage is first found. */
   damaged(why: string): void;
   /** A transaction is on disk. */
   written(): void;
@@ -98,7 +98,7 @@ export class LmdbTables implements TableStore {
   readonly #thread: JobRunner | undefined;
   readonly #parent: ParentStore;
   readonly #waiting = new Deque<Waiting>();
-  /** Those of open snapshots. */
+  /** The LMDB views of the open snapshots. */
   readonly #views = new Set<LmdbView>();
   readonly #moving: MovingSnapshots;
   readonly #prefetcher: Prefetcher;
@@ -144,7 +144,9 @@ export class LmdbTables implements TableStore {
     return this.#file.tablesBytes;
   }
 
-  /** Half, so that what a start needs is written before the tables cross the bound. */
+  /**
+   * True from half of `checkedBytesMax` on, so that what a start needs is written before the tables cross that bound.
+   */
   get isLarge(): boolean {
     return this.bytes > this.#parts.limits.checkedBytesMax / 2;
   }
@@ -213,7 +215,10 @@ export class LmdbTables implements TableStore {
     return this.#prefetcher.startScan(from, to, limit);
   }
 
-  /** What goes wrong is reported to its owner, and the read that follows throws it. */
+  /**
+   * Runs a read for the prefetcher. Damage and failures are reported to the parent, and thrown only by the real read
+   * that follows.
+   */
   #ifSound<Result>(read: () => Result): Result | undefined {
     if (this.#damage !== undefined || this.#parent.isClosed() || this.#parent.hasFailed()) return undefined;
     try {
@@ -278,7 +283,10 @@ export class LmdbTables implements TableStore {
     };
   }
 
-  /** At most the transaction under way still comes, and that leaves the version before it alone. */
+  /**
+   * A snapshot of damaged tables. Only the transaction under way can still commit, and it does not overwrite this
+   * version.
+   */
   #fileSnapshot(reader: CheckedTree): StoreSnapshot {
     return {
       get: (key) => this.#reading(() => this.#reads.getOfVersion(reader, key)),
@@ -378,16 +386,16 @@ export class LmdbTables implements TableStore {
     }
   }
 
-  /** One transaction. */
+  /** Writes the changes in one transaction. */
   *#write(changes: readonly Change[]): Task {
     this.#begin(changes);
-    // LMDB copies them to pages in memory.
+    // LMDB copies the changes to pages in memory.
     beforeAllocating(bytesOf(changes));
     yield* this.#tree.write(changes);
     this.#end(() => headsOf(changes));
   }
 
-  /** One transaction in the thread, if all that it has read agrees with the index. */
+  /** Runs jobs as one transaction in the thread, provided that all their reads agree with the index. */
   *#run(jobs: readonly Job[]): Task {
     const thread = this.#thread;
     invariant(thread !== undefined, 'jobs have a thread');

@@ -20,9 +20,9 @@ export interface Lmdb {
   readonly earlier: EarlierRecords;
   /** What was wrong with the tables or the free list at the start. Then no transaction may run. */
   readonly damage: string | undefined;
-  /** Undefined: the program has no jobs. */
+  /** The thread for jobs. Undefined if the program has none. */
   readonly thread: JobRunner | undefined;
-  /** Set if the start has not read the tables. Has a thread read their present version. */
+  /** Starts a thread that checks the present version of the tables. Set only if the start has not read them. */
   readonly startCheck: StartCheck | undefined;
   /** An empty file for the before-images of a long snapshot. */
   openImages(): Images;
@@ -46,11 +46,11 @@ export interface MappedTree {
   /** Keeps the present version from being overwritten until the view is closed. */
   view(): LmdbView;
   /**
-   * One transaction, without ranges. It ends when it is on disk, which may be when a full disk has space again. Reads may see it
-   * a moment before.
+   * Writes changes, none of which deletes a range, in one transaction. Ends when that is on disk, which may be when a
+   * full disk has space again. Reads may see the changes a moment before.
    */
   write(changes: readonly Change[]): Task;
-  /** The same for a transaction that another thread runs. `transact` is repeated if the disk was full. */
+  /** Like `write`, for a transaction that another thread runs. `transact` is repeated if the disk was full. */
   writeElsewhere<Result>(transact: () => Task<Result>): Task<Result>;
 }
 
@@ -103,9 +103,9 @@ export interface JobAnswer {
 
 /** The thread that runs `jobs.ts`. */
 export interface JobRunner {
-  /** An outdated thread is never started. */
+  /** Whether an upgrade has replaced the thread's program. If so, the thread is never started. */
   readonly isOutdated: boolean;
-  /** Undefined while a transaction is repeated for a full disk, which leads nowhere. */
+  /** The thread's progress counter. Undefined while a transaction is repeated for a full disk, which is no progress. */
   readonly progress: number | undefined;
   /** Returns whether the thread runs. */
   start(): boolean;

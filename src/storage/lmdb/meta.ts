@@ -11,7 +11,7 @@ import { BrokenStore } from '../../common/store/sealed.ts';
 export type ReadAt = (position: number, length: number) => Buffer;
 
 export interface Tree {
-  /** 0: it is empty. */
+  /** 0 if the tree is empty. */
   readonly depth: number;
   readonly root: number;
   readonly branchPages: number;
@@ -25,7 +25,7 @@ export interface Meta {
   readonly lastPage: number;
   readonly transaction: number;
   readonly free: Tree;
-  /** Its records are the other trees, by name. */
+  /** The main tree, whose records are the other trees, by name. */
   readonly main: Tree;
 }
 
@@ -48,15 +48,18 @@ const VERSION = 2;
 const IS_META = 0x08;
 const PAGE_SIZES = [512, 1_024, 2_048, 4_096, 8_192, 16_384, 32_768, 65_536];
 
-/** LMDB's cursors hold no more. */
+/** The deepest tree that LMDB's cursors can hold. */
 const DEPTH_MAX = 32;
 
-/** The flags of the free list are also those of the file. These say how keys compare, and that pages are encrypted. */
+/**
+ * The free list's flags are also those of the file. The masked ones say how keys compare, and whether pages are
+ * encrypted.
+ */
 const FREE_FLAGS = { mask: 0x207e, wanted: 0x08 };
 
 export const damage = (what: string): BrokenStore => new BrokenStore(`data.mdb is damaged: ${what}`);
 
-/** Above 2^53 it is not exact, but then it is beyond every bound. */
+/** The result is not exact above 2^53, but such a value fails every bounds check anyway. */
 export const u64At = (bytes: Buffer, at: number): number =>
   bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * 2 ** 32;
 
@@ -92,7 +95,7 @@ export function readMeta(read: ReadAt): Meta {
   };
 }
 
-/** One whose keys compare as bytes. */
+/** Reads a tree whose keys must compare as plain bytes. */
 export function plainTreeAt(bytes: Buffer, at: number): Tree {
   if (bytes.readUInt16LE(at + 4) !== 0) throw damage('a tree has wrong flags');
   return treeAt(bytes, at);

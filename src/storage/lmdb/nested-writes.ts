@@ -10,22 +10,25 @@
 import { noteProgress } from '../../common/progress.ts';
 import type { WritableTree } from '../table-store.ts';
 
-/** At 131,071 dirty pages, if none can be spilled. */
+/** LMDB's error when a transaction has 131,071 dirty pages, and none can be spilled. */
 const MDB_TXN_FULL = -30_788;
 
 export interface Nesting {
-  /** Of a batch. */
+  /** The number of changes in a batch. */
   readonly changes: number;
   readonly children: number;
 }
 
 export const NESTED: Nesting = { changes: 2_048, children: 14 };
 
-/** For where `malloc` may fail: the library does not notice that a child has not begun, and commits the parent in its place. */
+/**
+ * No nesting, for systems where `malloc` may fail: the library misses that a child has not begun, and commits the
+ * parent instead.
+ */
 export const FLAT: Nesting = { ...NESTED, children: 0 };
 
 export interface Transactor {
-  /** Within a transaction, it runs a child. If `write` throws, nothing of it is committed. */
+  /** Runs a transaction, or a child transaction inside another. If `write` throws, nothing of it is committed. */
   transact(write: () => void): void;
   /** Without a value, the key is removed. */
   change(key: Buffer, value?: Buffer): void;

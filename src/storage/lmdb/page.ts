@@ -1,5 +1,5 @@
 /**
- * A branch or leaf page of LMDB. Nothing in it is believed before `flaw` has found nothing.
+ * A branch or leaf page of LMDB. Its contents are trusted only after `flaw` has found nothing wrong.
  *
  *      page       │ u64 number │ u64 transaction │ u16 │ u16 flags │ u16 lower │ u16 upper │ u16 offsets … ░░░ … nodes │
  *      node       │ u32 size of the value │ u16 flags │ u16 size of the key │ key │ value, or u64 page, transaction, pages
@@ -24,7 +24,7 @@ export interface PageRef {
   readonly number: number;
   /** 1 for a leaf. */
   readonly height: number;
-  /** Its keys are from `low` up to, but not including, `high`. */
+  /** The page's keys are from `low` up to, but not including, `high`. */
   readonly low?: Buffer | undefined;
   readonly high?: Buffer | undefined;
 }
@@ -89,7 +89,7 @@ export class Page {
     return this.#u32(this.#nodeAt(index));
   }
 
-  /** Undefined: the value is in this page, behind its key. */
+  /** The overflow pages of a value. Undefined if the value is in this page, after its key. */
   overflowAt(index: number): Overflow | undefined {
     if (this.#u16(this.#nodeAt(index) + 4) !== NODE.overflow) return undefined;
     const at = this.keyEnd(index);
@@ -124,7 +124,7 @@ export class Page {
     return this.isLeaf ? from : from - 1;
   }
 
-  /** Below 0 if the key at this index is less than those bytes. */
+  /** Negative if the key at `index` is less than the bytes of `other` between `from` and `to`. */
   compare(index: number, other: Buffer, from = 0, to = other.length): number {
     const { bytes } = this;
     const start = this.keyStart(index);
@@ -149,7 +149,7 @@ export class Page {
     return HEADER_BYTES + this.#u16(HEADER_BYTES + 2 * index);
   }
 
-  /** 0 if it cannot be a node. */
+  /** The length of a node; 0 if it is malformed. */
   #lengthAt(index: number): number {
     const node = this.#nodeAt(index);
     if (node % 2 !== 0 || node + NODE_BYTES > this.bytes.length) return 0;
@@ -166,7 +166,10 @@ export class Page {
     return flags === (this.#kind === 'trees' ? NODE.tree : NODE.plain) ? this.#u32(node) : Infinity;
   }
 
-  /** So a wrong number of records shows, and so does a wrong size. */
+  /**
+   * Whether the nodes fill their part of the page without gaps. This exposes a wrong number of records, or a wrong
+   * size.
+   */
   #isPacked(): boolean {
     const lower = this.#u16(20);
     const upper = this.#u16(22);

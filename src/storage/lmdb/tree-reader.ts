@@ -18,7 +18,7 @@ import {
 import { RangeProbe } from '../prefetch/range-probe.ts';
 import { ReadAhead } from '../prefetch/read-ahead.ts';
 
-/** So many checked branch pages are kept. Then all are forgotten. */
+/** The maximum number of cached, checked branch pages. A full cache is cleared. */
 const BRANCHES_MAX = 1_024;
 
 export interface Version {
@@ -41,7 +41,7 @@ export interface Extent {
 interface Search {
   readonly from: Buffer;
   readonly to: Buffer;
-  /** With this, damage is passed over. */
+  /** If set, damage is reported to this callback and skipped, instead of being thrown. */
   readonly onDamage?: (() => void) | undefined;
 }
 
@@ -57,7 +57,7 @@ export class TreeReader {
     this.#kind = kind;
   }
 
-  /** The record of a key, or if it has none, those of its page on both sides of it. `bytesMax`: of each value. */
+  /** The value of a key or, if it is missing, its two neighbours in the page. Each value is cut to `bytesMax`. */
   lookup(
     key: Buffer,
     bytesMax = Infinity,
@@ -77,7 +77,7 @@ export class TreeReader {
     return { neighbours };
   }
 
-  /** The first pages on the way to a key's value for which `isAwaited` holds. It reads none of them. */
+  /** The first extent on the way to a key's value for which `isAwaited` is true. That extent is not read. */
   firstAwaited(key: Buffer, isAwaited: (extent: Extent) => boolean): Extent | undefined {
     const awaited = (place: Overflow): Extent | undefined => {
       const extent = this.#extentOf(place);
@@ -144,7 +144,7 @@ export class TreeReader {
     return { number: this.#tree.root, height: this.#tree.depth };
   }
 
-  /** `isBelow`: the one for the keys just below it. */
+  /** The leaf for `key` or, with `isBelow`, for the keys just below it. */
   #leafFor(key: Buffer, isBelow: boolean): Page {
     let page = this.#page(this.#root);
     while (!page.isLeaf) {
@@ -175,7 +175,7 @@ export class TreeReader {
     }
   }
 
-  /** What can be made out in a damaged page. Its keys are no guide any more. */
+  /** The records that can be salvaged from a damaged page, whose keys cannot guide a search any more. */
   *#remains(ref: PageRef, search: Search): IterableIterator<UnreadRecord> {
     const page = attempt(() => this.#unchecked(ref), search);
     if (page === undefined) return;
@@ -212,7 +212,7 @@ export class TreeReader {
   }
 }
 
-/** `bytesMax`: only the beginning is wanted. */
+/** Reads a record's value, or only its first `bytesMax` bytes. */
 export function valueOf({ read, meta }: Version, { page, index }: UnreadRecord, bytesMax = Infinity): Buffer {
   const valueBytes = page.valueBytesAt(index);
   const wanted = Math.min(valueBytes, bytesMax);
@@ -232,7 +232,7 @@ function overflowOf(leaf: Page, key: Buffer): Overflow | undefined {
   return index < leaf.count && leaf.compare(index, key) === 0 ? leaf.overflowAt(index) : undefined;
 }
 
-/** Undefined if damage was passed over. */
+/** Runs a read. Returns undefined if it met damage that the search skips. */
 function attempt<Result>(read: () => Result, { onDamage }: Search): Result | undefined {
   try {
     return read();
@@ -243,7 +243,10 @@ function attempt<Result>(read: () => Result, { onDamage }: Search): Result | und
   }
 }
 
-/** A damaged page may refer to one that belongs elsewhere. */
+/**
+ * A cached page counts only for the same height and bounds, since a damaged page may refer to one that belongs
+ * elsewhere.
+ */
 const isSameRef = (one: PageRef, other: PageRef): boolean =>
   one.height === other.height && isSameBound(one.low, other.low) && isSameBound(one.high, other.high);
 

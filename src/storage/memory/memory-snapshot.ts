@@ -10,7 +10,7 @@ import { checkBounds, takeRecords } from '../checks.ts';
 import type { StoreSnapshot } from '../table-store.ts';
 import { SortedMap } from '../../common/util/sorted-map.ts';
 
-/** `value` undefined: the key was not there. */
+/** What a key held when the snapshot was taken. `value` is undefined if the key did not exist. */
 interface Before {
   readonly value: Buffer | undefined;
 }

@@ -2,7 +2,8 @@
  * Stops prefetching where the file system does not heed it. ZFS, for one, reads a requested page only into a cache of its own. The
  * page then never arrives, and each command would wait for it until its time is up.
  *
- * A slow disk is late, too. It is told apart by a plain read of the late page, which is slow there, and quick here.
+ * Pages from a slow disk are late, too. A plain read of the late page tells the cases apart: it is slow only on a slow
+ * disk.
  */
 import type { Extent } from '../lmdb/tree-reader.ts';
 import type { CachedFile } from './prefetcher.ts';
@@ -14,17 +15,17 @@ const STALE_MS = 1_000;
 const QUICK_MS = 20;
 const WATCHED_BYTES_MAX = 64 << 10;
 
-/** After so many late pages in a row, each of which could be read at once, nothing is awaited for this long. */
+/** After `UNHEEDED_MAX` late pages in a row that could each be read at once, prefetching is off for `OFF_MS`. */
 const UNHEEDED_MAX = 3;
 const OFF_MS = 600_000;
 
-/** After a slow read, which has held up the main loop, none is tried for this long. */
+/** After a slow test read, which has held up the main loop, no other is tried for this long. */
 const REST_MS = 60_000;
 
 export interface Reads {
   /** Monotonic milliseconds. */
   now(): number;
-  /** Reads that part of the file, and waits for it. */
+  /** Reads a part of the file, and blocks until it is there. */
   read(extent: Extent): void;
 }
 

@@ -3,19 +3,23 @@
  *
  *     warm: nothing is looked at ──(a slow read, and a sample lacks a page)──► cold ──(no page was missing for a while)──► warm
  *
- * To look costs several times as much as a read from memory, so a store that fits there never does.
+ * Checking the page cache costs several times as much as a read from memory, so a store that fits into memory never
+ * checks.
  */
 import type { RangeLimit } from '../../common/store/ordered-store.ts';
 import type { Meta } from '../lmdb/meta.ts';
 import type { Extent, TreeReader } from '../lmdb/tree-reader.ts';
 import type { Prefetch } from '../table-store.ts';
 
-/** No disk is faster, and few reads from memory are slower. */
+/** A read that takes this long may have hit the disk: no disk is faster, and few reads from memory are slower. */
 const FAULT_MS = 0.04;
 
 const COLD_MS = 5_000;
 
-/** A busy processor makes a read slow, too, and the process reads other files. So some pages are looked at. */
+/**
+ * How many pages are sampled to confirm a cold store: a busy processor slows reads, too, and the process reads other
+ * files.
+ */
 const SAMPLED_PAGES = 16;
 
 /** What the operating system tells about its page cache. */
@@ -43,7 +47,7 @@ interface Source {
   readonly meta: Pick<Meta, 'pageSize' | 'lastPage'>;
 }
 
-/** Runs a read of the file. Undefined: the store is damaged, closed or has failed. */
+/** Runs a read of the file. Returns undefined if the store is damaged, closed or has failed. */
 type Attempt = <Result>(read: () => Result) => Result | undefined;
 
 export class Prefetcher {
@@ -68,7 +72,7 @@ export class Prefetcher {
     return this.#coldUntil !== undefined;
   }
 
-  /** A read has begun then, by `Paging.now`, and has just ended. */
+  /** Call this right after a read that began at `beganAt`, by `Paging.now`. */
   noteRead(beganAt: number): void {
     if (this.#paging.now() - beganAt >= FAULT_MS) this.noteDiskReads();
   }
@@ -102,7 +106,10 @@ export class Prefetcher {
     return cached;
   }
 
-  /** It begins again after each transaction, since the next one may overwrite the pages that it has found. */
+  /**
+   * Prefetches a whole range. The walk restarts after each transaction, since the next one may overwrite the pages
+   * found so far.
+   */
   startScan(from: Buffer, to: Buffer, limit: RangeLimit): Prefetch | undefined {
     let walk: { readonly tables: Pages; readonly needed: Iterator<Extent> } | undefined;
     return this.#awaiting(() => {
@@ -119,7 +126,7 @@ export class Prefetcher {
     return this.#awaiting(() => this.#file.tables.firstAwaited(key, this.#isAwaited));
   }
 
-  /** `find`: what is awaited next. It is asked again when that has arrived. */
+  /** `find` returns the next extent to wait for, and is called again when that has arrived. */
   #awaiting(find: () => Extent | undefined): Prefetch | undefined {
     const missing = (): Extent | undefined => this.#attempt(find);
     let awaited = missing();

@@ -1,21 +1,22 @@
 /**
- * Finds out how much of a range is in the page cache, and asks the disk for about one limit's worth behind that. Unlike
- * `read-ahead.ts` it goes on behind a missing page. Behind a checkpoint, one read can take longer than the failure timeout.
+ * Finds out how much of a range is in the page cache, and asks the disk for about one limit's worth after that. Unlike
+ * `read-ahead.ts` it does not wait for a missing page: queued behind a checkpoint, one read can outlast the failure
+ * timeout.
  */
 import type { RangeLimit } from '../../common/store/ordered-store.ts';
 import type { Overflow, Page, PageRef } from '../lmdb/page.ts';
 
 export interface ProbedTree {
   page(ref: PageRef): Page;
-  /** If so, the disk has been asked for them. */
+  /** Whether the pages are missing from the page cache. If so, the disk has been asked for them. */
   isAwaited(pages: Overflow): boolean;
 }
 
-/** So many leaves are asked for while nothing is known of them, and a branch that is missing counts as so many. */
+/** How many leaves are requested before any has been seen. A missing branch counts as this many, too. */
 const GUESSED_LEAVES = 32;
 
 export class RangeProbe {
-  /** The records before the first page that is missing. Undefined: none is missing within the limit. */
+  /** The number of records before the first missing page. Undefined if no page is missing within the limit. */
   cached: number | undefined;
   readonly #tree: ProbedTree;
   readonly #from: Buffer;
@@ -24,7 +25,7 @@ export class RangeProbe {
   readonly #seen = { records: 0, bytes: 0 };
   /** How many leaves a limit takes, if they are like the last one. */
   #leaves = GUESSED_LEAVES;
-  /** How many more are asked for. Undefined while records are counted. */
+  /** How many more leaves are to be requested. Undefined while records are still being counted. */
   #ahead: number | undefined;
 
   constructor(

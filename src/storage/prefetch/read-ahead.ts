@@ -1,14 +1,14 @@
 /**
- * Has the pages of a range read from the disk together. One after the other, a page of a scan would hold up everybody for as many
- * reads as it has pages; so it takes about one for each level of the tree.
+ * Requests the pages of a range from the disk together. Read one by one, each page would block the event loop for a
+ * disk read. This way a range takes about one wait for each level of the tree.
  */
 import type { RangeLimit } from '../../common/store/ordered-store.ts';
 import type { Overflow, Page, PageRef } from '../lmdb/page.ts';
 
 export interface ReadAheadTree {
-  /** It waits for the disk. */
+  /** Reads a page, and waits for the disk. */
   page(ref: PageRef): Page;
-  /** It does not. */
+  /** Asks the disk for pages, without waiting. */
   request(pages: Overflow): void;
 }
 
@@ -18,7 +18,7 @@ export class ReadAhead {
   readonly #to: Buffer;
   readonly #left: { records: number; bytes: number };
   readonly #values: Overflow[] = [];
-  /** How many more leaves it takes, if they are like the last one. */
+  /** How many more leaves the range needs, if they are like the last one. */
   #leaves = 0;
 
   constructor(

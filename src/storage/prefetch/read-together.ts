@@ -1,13 +1,16 @@
-/** For look-ups that cannot wait for another turn. In a cold store their pages are read from the disk together, not one after the other. */
+/**
+ * Reads the pages of several keys of a cold store in parallel, for look-ups that cannot wait for another event-loop
+ * turn.
+ */
 import { noteProgress } from '../../common/progress.ts';
 import type { Prefetch } from '../table-store.ts';
 
-/** About what a disk takes at once. */
+/** Roughly the number of reads that a disk handles at once. */
 export const READS_AT_ONCE = 64;
 
 export interface ColdTree {
   prefetch(key: Buffer): Prefetch | undefined;
-  /** It waits for the disk. */
+  /** Reads a key, and waits for the disk. */
   get(key: Buffer): unknown;
 }
 
@@ -19,7 +22,7 @@ export function readTogether(tree: ColdTree, keys: readonly Buffer[]): void {
   });
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
     noteProgress();
-    // The others arrive meanwhile.
+    // While this read blocks, the pages of the other keys arrive.
     tree.get(next.key);
     open = open.filter(({ prefetch }) => !prefetch.isDone());
   }

@@ -1,8 +1,8 @@
 /**
  * Reads of a snapshot that is made of a later version of the store, and the before-images of what has changed until then.
  *
- * Keys that were added since lie in the way of a range, and there may be millions in a row. So an attempt passes only so many,
- * and the next one goes on where it has stopped.
+ * A range read must skip the keys that were added since, and there may be millions in a row. So each attempt skips a
+ * limited number, and the next one goes on where it has stopped.
  */
 import { checkBounds } from '../checks.ts';
 import {
@@ -18,14 +18,14 @@ export type Reads = Pick<OrderedStore, 'get' | 'range'>;
 
 export interface Layers {
   readonly version: Reads;
-  /** Each value is what `imageOf` has made. */
+  /** The before-images, each encoded by `imageOf`. */
   readonly images: Reads | undefined;
 }
 
-/** To pass so many keys takes about as long as to read a few pages of a backup. */
+/** How many added keys one attempt may skip. That takes about as long as reading a few pages of a backup. */
 const ADDED_KEYS_MAX = 8_192;
 
-/** So many bytes that were read for nothing count as one more. */
+/** This many bytes that were read for nothing count as one more skipped key. */
 const BYTES_A_KEY = 1_024;
 
 /** The most records that are read at once to get past added keys. */
@@ -42,7 +42,7 @@ function valueIn(image: Buffer | undefined, otherwise?: Buffer): Buffer | undefi
   return image[0] === ABSENT[0] ? undefined : image.subarray(1);
 }
 
-/** Ends an attempt. */
+/** Thrown to end an attempt early. */
 export class Interrupted extends Error {}
 
 /** How far a range has been read. */
@@ -50,15 +50,15 @@ interface Progress {
   readonly records: StoredRecord[];
   bytes: number;
   added: number;
-  /** Undefined: it is complete. */
+  /** The key at which to go on; undefined if the range is complete. */
   next: Buffer | undefined;
 }
 
 export class ImagedReads implements Reads {
   readonly #layers: () => Layers;
-  /** Of all ranges since the last attempt that succeeded. */
+  /** The progress of each range that was read since the last successful attempt. */
   readonly #progress = new Map<string, Progress>();
-  /** How many more added keys the attempt may pass. Undefined: none is under way. */
+  /** How many more added keys the attempt may skip. Undefined outside an attempt. */
   #left: number | undefined;
 
   constructor(layers: () => Layers) {
@@ -110,14 +110,14 @@ const stepLimitOf = ({ records, bytes, added }: Progress, limit: RangeLimit): Ra
 });
 
 interface Step {
-  /** In the order of keys. Those without a value were added. */
+  /** The records in key order. Those without a value were added after the snapshot. */
   readonly found: readonly { readonly key: Buffer; readonly value: Buffer | undefined }[];
   readonly next: Buffer | undefined;
-  /** What was read for it. */
+  /** How many bytes were read for this step. */
   readonly bytes: number;
 }
 
-/** As far as both layers could be read within the limit. */
+/** Merges the two layers, as far as both can be read within the limit. */
 function stepOf(
   [version, images]: readonly [Reads, Reads],
   { from, to }: { readonly from: Buffer; readonly to: Buffer },

@@ -19,7 +19,7 @@ import { ImagedReads, imageOf, Interrupted, type Reads } from './imaged-reads.ts
 /** The before-images of one snapshot (`io/image-file.ts`). */
 export interface Images extends Reads {
   has(key: Buffer): boolean;
-  /** Ends when reads see them. */
+  /** Ends when reads see the images. */
   add(images: readonly StoredRecord[]): Task;
   close(): Task;
 }
@@ -28,11 +28,11 @@ export interface SnapshotSource {
   readonly loop: EventLoop;
   readonly limits: StorageLimits;
   readonly openImages: () => Images;
-  /** Of the present version. */
+  /** Opens a view of the store's present version. */
   readonly view: () => StoreSnapshot;
   readonly isStoreClosed: () => boolean;
   readonly isNeeded: (key: Buffer) => boolean;
-  /** Its file is closed. */
+  /** Called when the snapshot and its file of images are closed. */
   readonly onEnd: () => void;
 }
 
@@ -45,7 +45,7 @@ export class MovingSnapshot implements LongSnapshot {
   }));
   #view: StoreSnapshot;
   #images: Images | undefined;
-  /** The newest version, and the keys of the commits up to it that nothing is being done about yet. */
+  /** The newest version, and the keys of the commits up to it whose images are not being saved yet. */
   #next: { readonly view: StoreSnapshot; readonly changed: readonly Uint8Array[] } | undefined;
   #backlogBytes = 0;
   #isWorking = false;
@@ -101,7 +101,7 @@ export class MovingSnapshot implements LongSnapshot {
     this.#source.onEnd();
   }
 
-  /** An error of that file says nothing about the store. */
+  /** Makes an error of the image file fail only this snapshot, since it says nothing about the store. */
   #guarded(images: Reads): Reads {
     const reading = <Result>(read: () => Result): Result => {
       try {
@@ -126,7 +126,8 @@ export class MovingSnapshot implements LongSnapshot {
     const next = this.#next;
     if (next === undefined) return;
     this.#next = undefined;
-    // Once a commit was left out, no later version may count.
+    // A backlog above the limit is never reset: once a commit was skipped, the snapshot must not move to a later
+    // version.
     if (this.#backlogBytes <= this.#source.limits.imageBacklogBytesMax) this.#backlogBytes = 0;
     let unused = next.view;
     try {

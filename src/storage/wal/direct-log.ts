@@ -4,8 +4,8 @@
  *
  *     write ─► staged behind the beginning of its block ─► flush ─► whole blocks, padded with zeros
  *
- * Whatever it cannot do goes the usual way: long appends, and file systems that refuse it. Only for a log whose commits count after
- * their flush, since a staged write is not with the system yet.
+ * Long appends, and file systems that refuse direct writes, fall back to the page cache. Use this only for a log whose
+ * commits count after their flush, since a staged write has not reached the operating system yet.
  *
  * Invariant: the memory holds the file's bytes from `#start` up to `#end`, as they are after the next flush.
  */
@@ -21,7 +21,7 @@ const PASSING: readonly unknown[] = ['EMFILE', 'ENFILE', 'ENOMEM'];
 
 const roundedUp = (bytes: number, unit: number): number => Math.ceil(bytes / unit) * unit;
 
-/** Any other error is thrown again. */
+/** Returns a system error, and rethrows any other. */
 function asSystemError(error: unknown): Error {
   if (error instanceof Error && codeOf(error) !== undefined) return error;
   throw error;
@@ -30,14 +30,14 @@ function asSystemError(error: unknown): Error {
 interface WriteTarget {
   readonly file: OpenFile;
   readonly direct: DirectFile;
-  /** At least. */
+  /** A lower bound of the file's size. */
   size: number;
 }
 
 export class DirectLog implements LogWriter {
   readonly #memory: Buffer;
   readonly #limits: DirectLimits;
-  /** Those with writes that wait for `fdatasync`. */
+  /** The files with buffered writes that wait for `fdatasync`. */
   readonly #buffered = new Set<OpenFile>();
   #target: WriteTarget | undefined;
   #start = 0;
@@ -46,7 +46,7 @@ export class DirectLog implements LogWriter {
   #isFlushing = false;
   #isRefused = false;
 
-  /** Undefined where the system cannot. */
+  /** Returns undefined if the system has no aligned memory for direct writes. */
   static open(files: Files, limits: DirectLimits): DirectLog | undefined {
     const memory = files.alignedMemory(limits.stagedBytesMax + limits.growthBytes, limits.blockBytes);
     return memory && new DirectLog(memory, limits);
@@ -118,7 +118,7 @@ export class DirectLog implements LogWriter {
     }
   }
 
-  /** Returns how much is to be written. */
+  /** Pads the staged bytes with zeros, and returns the length to write. */
   #pad({ size }: WriteTarget): number {
     const { growthBytes, blockBytes } = this.#limits;
     const length = roundedUp(this.#end, this.#end > size ? growthBytes : blockBytes) - this.#start;
@@ -126,7 +126,11 @@ export class DirectLog implements LogWriter {
     return length;
   }
 
-  /** False: it has gone the usual way, which also tells why a write was short. @throws the system's error. */
+  /**
+   * Whether a direct write has succeeded. If it was short or refused, the bytes are written through the page cache
+   * instead, which also brings out why a write was short.
+   * @throws the system's error.
+   */
   #isWritten(target: WriteTarget, written: number | Error): boolean {
     if (typeof written === 'number' && this.#start + written >= this.#end) {
       const start = this.#end - (this.#end % this.#limits.blockBytes);

@@ -35,7 +35,7 @@ export interface GroupCommitOptions {
   failed(error: unknown): void;
 }
 
-/** More is never flushed in the main thread. */
+/** The most bytes that are ever flushed in the main thread. */
 const INLINE_BYTES_MAX = 64 * 1_024;
 
 /** With 'os', the log is flushed after this time at the latest. */
@@ -55,7 +55,7 @@ export class GroupCommit {
   readonly #options: GroupCommitOptions;
   readonly #inline: InlineFlush;
   #waiting: Waiting[] = [];
-  /** Written, or refused by the disk, and not done. Later commits wait for them. */
+  /** The commits that were written, or refused by the disk, but are not done yet. Later commits wait for them. */
   #pending: readonly Waiting[] | undefined;
   #refusal: { readonly error: unknown } | undefined;
   #isScheduled = false;
@@ -121,7 +121,7 @@ export class GroupCommit {
     };
     if (this.#hasWritten) return loop.nextTurn(write);
     this.#hasWritten = true;
-    // The loop need not go round for this alone.
+    // Resetting the flag is no reason for another turn of the event loop.
     loop.nextTurn(() => (this.#hasWritten = false), 'background');
     loop.soon(write);
   }
@@ -145,12 +145,12 @@ export class GroupCommit {
     else this.#cancelFlushTimer ??= loop.after(FLUSH_DELAY_MS, () => this.#flush(), 'background');
   }
 
-  /** The next flush, or the tables, go on when there is room again. */
+  /** Whether backpressure holds commits back. The next flush, or the tables, resume them when there is room again. */
   #mustWait(): boolean {
     const isMuch = this.#log.unflushedBytes > this.#options.limits.unflushedBytesMax;
     if (isMuch) this.#flush();
     if (isMuch || !this.#options.isBehind()) return isMuch;
-    // What has piled up may also be dropped.
+    // Poll as well, since the backlog may also be dropped instead of written.
     this.#cancelStallTimer?.();
     this.#cancelStallTimer = this.#options.loop.after(STALL_LOOK_MS, () => this.#schedule(), 'background');
     return true;
@@ -176,7 +176,7 @@ export class GroupCommit {
 
   /** Flushes the log until nobody wants it any more, and writes again what a full disk has not taken. */
   *#flushAll(): Task {
-    // Only the first may block, or the sockets would never have their turn.
+    // Only the first flush may block, or the sockets would never have their turn.
     for (let mayBlock = true; this.#mustFlush; mayBlock = false) {
       this.#mustFlush = false;
       const waiters = this.#onFlushed.length;
@@ -190,7 +190,7 @@ export class GroupCommit {
     this.#isFlushing = false;
   }
 
-  /** Returns the commits that are done now, if any were waiting for it. */
+  /** Flushes the log. Returns the commits that are done now, if any were waiting for the flush. */
   *#toDisk(mayBlock: boolean): Task<readonly Waiting[] | undefined> {
     const group = this.#pending;
     try {
@@ -198,7 +198,7 @@ export class GroupCommit {
       yield* this.#flushLog(mayBlock);
       return group;
     } catch (error) {
-      // Others may have come, and been refused, too.
+      // More commits may have come during the flush, and been refused, too.
       const all = (this.#pending ??= []);
       this.#refusal = undefined;
       yield* this.#options.disk.retry(error, () => this.#log.writeAgain(all.map(changesOf)));

@@ -1,23 +1,25 @@
 /**
- * Whether the log is flushed in the main thread. For one client that writes again as soon as it is answered, the way to another
- * thread and back takes as long as a fast disk. But nobody is served meanwhile. So it is done only while nobody else wants anything,
- * and while the disk has been fast for long.
+ * Decides whether the log is flushed in the main thread. For one client that writes again as soon as it is answered,
+ * the round trip to another thread takes as long as a fast disk. But a blocking flush serves nobody meanwhile. So it is
+ * used only while there is no other traffic, and the disk has been fast for long.
  */
 
-/** A client's command, and the acknowledgements of two replicas. */
+/**
+ * The socket reads that a single client causes between flushes: its command, and the acknowledgements of two replicas.
+ */
 const READS_MAX = 3;
 
-/** Above this, the way to another thread does not matter. */
+/** If a flush takes longer than this, the round trip to another thread does not matter. */
 const FAST_MS = 2;
 
-/** After a slow flush, so many must be fast for each millisecond that it took. */
+/** After a slow flush, this many must be fast for each millisecond that it took. */
 const FLUSHES_A_MS = 10;
 
-/** This many flushes must be fast after others have wanted anything. */
+/** This many flushes must be fast after there was other traffic. */
 const FLUSHES_AFTER_OTHERS = 4;
 
 export class InlineFlush {
-  /** How many more must be fast, with nobody else there. */
+  /** How many more flushes must be fast, without other traffic, before one may block. */
   #missing: number;
   #reads = 0;
   #isAlone = false;
@@ -35,7 +37,7 @@ export class InlineFlush {
   }
 
   end(tookMs: number): void {
-    // Otherwise its time is also that of other work.
+    // With other traffic, the measured time includes other work, so it is ignored.
     if (!this.#isAlone) return;
     this.#missing = Math.max(this.#missing - 1, tookMs > FAST_MS ? Math.ceil(tookMs * FLUSHES_A_MS) : 0);
   }

@@ -16,14 +16,14 @@ export interface Tail {
 }
 
 export class LogFinding {
-  /** By the numbers of their segments. */
+  /** The segment files, by the numbers of their segments. */
   readonly files = new Map<number, OpenFile>();
   readonly #contents = new Map<number, Buffer>();
   readonly #segments: Segment[] = [];
   readonly #marks: FlushMark[];
   readonly #letter: string | undefined;
 
-  /** `mark`: that of the directory's own file. */
+  /** `mark` is the flush mark from the file `flushed` (`mark-file.ts`). */
   constructor(files: readonly OpenFile[], mark: FlushMark | undefined, letter: string | undefined) {
     this.#letter = letter;
     this.#marks = mark === undefined ? [] : [mark];
@@ -39,7 +39,7 @@ export class LogFinding {
     }
   }
 
-  /** No segment has had a higher number. */
+  /** The highest segment number that is known to have been used. */
   get lastNumber(): number {
     return Math.max(0, ...this.files.keys(), ...this.#marks.map(({ number }) => number));
   }
@@ -64,7 +64,7 @@ export class LogFinding {
     );
   }
 
-  /** What lies behind the latest flush mark in these segments, and so may be only in the page cache. */
+  /** The bytes after the latest flush mark in these segments, which may be only in the page cache. */
   tailsOf(chain: readonly Segment[]): readonly Tail[] {
     const marks = [...this.#marks, ...chain.flatMap(({ commits }) => flushMarksIn(commits).slice(-1))];
     return chain.flatMap((segment) => {
@@ -76,7 +76,7 @@ export class LogFinding {
     });
   }
 
-  /** Its end, as far back as it can be read. */
+  /** The end of the log, as far back as it can be read. */
   salvaged(): RecoveredStore | undefined {
     return salvageLog(this.#segments, this.#letter);
   }

@@ -24,7 +24,7 @@ export interface Marks {
 }
 
 export class MarkFile {
-  /** What the last process has left. */
+  /** The marks that the last process has left. */
   readonly found: Marks | undefined;
   readonly #files: Files;
   readonly #bytes = Buffer.alloc(BYTES);

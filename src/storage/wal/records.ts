@@ -1,5 +1,5 @@
 /**
- * What a store knows without reading its files.
+ * The records that a store keeps in memory.
  *
  * There are two kinds of records. *Small* ones are in memory, and are read there. Those *of the log* are only for the next
  * start: their keys begin with a letter of their own and rise, they are deleted from the front, and they can be read until a
@@ -17,13 +17,16 @@ export const keyOf = (name: string): Buffer => Buffer.from(name, 'latin1');
 
 export class Records {
   readonly #letter: string | undefined;
-  /** The small ones, and those of the log as long as they can be read. */
+  /** The small records, and those of the log as long as they can be read. */
   readonly #known = new SortedMap<Buffer>();
   #isLogKnown = true;
-  /** The log: from the first key up to, but not including, the second. */
+  /** The key range of the log: from the first key up to, but not including, the second. */
   #log: readonly [string, string] = ['', ''];
 
-  /** `letter`: with which the keys of the log begin, if there is one. `log`: the part of it that is known to be elsewhere. */
+  /**
+   * `letter`: the first letter of the log's keys, if there is a log. `log`: the key range of log records stored
+   * elsewhere.
+   */
   constructor(letter: string | undefined, log: readonly [string, string] = ['', '']) {
     this.#letter = letter;
     this.#log = log;
@@ -49,22 +52,22 @@ export class Records {
     return this.#known.entries(from, to);
   }
 
-  /** All that can be read. */
+  /** All records that can be read. */
   *all(): IterableIterator<Put> {
     for (const [name, value] of this.#known) yield { kind: 'put', key: keyOf(name), value };
   }
 
-  /** All small ones, for the head of a segment. */
+  /** All small records, for the head of a segment. */
   *small(): IterableIterator<Put> {
     for (const put of this.all()) if (!this.isOfLog(put)) yield put;
   }
 
-  /** Otherwise each keeps the file in memory from which it was read. */
+  /** Copies the small records, since each would otherwise keep the buffer of its whole segment file in memory. */
   copySmall(): void {
     for (const { key, value } of [...this.small()]) this.#known.set(nameOf(key), Buffer.from(value));
   }
 
-  /** Deletes the records of the log before this one. */
+  /** Deletes the records of the log whose keys are below `to`. */
   dropLog(to: string): void {
     const [first, end] = this.#log;
     if (to <= first) return;
@@ -72,7 +75,7 @@ export class Records {
     this.#known.deleteRange(this.#letter ?? to, to, () => undefined);
   }
 
-  /** From now on, records of the log are only counted. */
+  /** Drops the records of the log from memory. From now on only their key range is tracked. */
   forgetLog(): void {
     if (!this.#isLogKnown) return;
     this.#isLogKnown = false;

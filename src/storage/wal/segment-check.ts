@@ -10,7 +10,7 @@ const PAUSE_MS = 15;
 
 export interface Part {
   readonly file: OpenFile;
-  /** So much of it is on disk. */
+  /** How many bytes of the segment are on disk. */
   readonly length: number;
   /** False once the file may be written from its start again, or closed. */
   isNeeded(): boolean;

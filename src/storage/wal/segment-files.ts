@@ -11,7 +11,7 @@ import { writeAll } from '../whole-writes.ts';
 /** Buffers in one writev. The kernel accepts 1,024. */
 const PIECES_MAX = 512;
 
-/** A file that has become so many times longer than usual is shortened before it is written again. */
+/** A file that has grown to more than this many times the usual size is shortened before it is reused. */
 const GROWTH_MAX = 4;
 
 const NAME = /^log\.(\d+)$/;
@@ -47,7 +47,9 @@ export class SegmentFiles {
     return file;
   }
 
-  /** A new one. `isReserved`: it has its usual size from the start, so that a full disk has room for it. */
+  /**
+   * Creates a segment file. With `isReserved` it gets its usual size at once, so that it can be written on a full disk.
+   */
   make(isReserved: boolean): OpenFile {
     const file = this.#open(`log.${this.#next}`);
     this.#next += 1;
@@ -67,7 +69,7 @@ export class SegmentFiles {
   }
 }
 
-/** Returns where they end. Throws the system's error, and then a part may be there. */
+/** Returns the position after the pieces. Throws the system's error, in which case a part may have been written. */
 export function writePieces(file: OpenFile, pieces: readonly Buffer[], position: number): number {
   let end = position;
   for (let at = 0; at < pieces.length; at += PIECES_MAX)
@@ -77,14 +79,14 @@ export function writePieces(file: OpenFile, pieces: readonly Buffer[], position:
 
 /** How appends reach the disk. */
 export interface LogWriter {
-  /** As `writePieces`. */
+  /** Behaves like `writePieces`. */
   write(file: OpenFile, pieces: readonly Buffer[], position: number): number;
   flush(file: OpenFile): Task;
   flushNow(file: OpenFile): void;
   close(): void;
 }
 
-/** Through the page cache. */
+/** Writes through the page cache. */
 export const bufferedWriter: LogWriter = {
   write: writePieces,
   flush: (file) => file.flush(),
@@ -92,7 +94,7 @@ export const bufferedWriter: LogWriter = {
   close: () => undefined,
 };
 
-/** The whole file. */
+/** Reads the whole file. */
 export function bytesOf(file: OpenFile): Buffer {
   const bytes = Buffer.alloc(file.size());
   let at = 0;
@@ -104,7 +106,10 @@ export function bytesOf(file: OpenFile): Buffer {
   return bytes.subarray(0, at);
 }
 
-/** With zeros, and not with a hole, which takes no space. Some file systems take it only when the file is flushed. */
+/**
+ * Extends a file with real zeros, since a hole reserves no space. Some file systems allocate the space only at the
+ * flush.
+ */
 function lengthen(file: OpenFile, bytes: number): void {
   const size = file.size();
   if (size >= bytes) return;

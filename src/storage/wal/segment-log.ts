@@ -44,13 +44,15 @@ type Commit = readonly Change[];
 interface Live {
   readonly number: number;
   readonly file: OpenFile;
-  /** The last commit before its own. */
+  /** The sequence number of the last commit before this segment. */
   readonly after: number;
-  /** Whether what its head holds is in the segments before it, too. */
+  /** Whether everything in this segment's head is in the segments before it, too. */
   readonly isOnward: boolean;
-  /** Where the log ends with it. It is not needed when the log begins there. */
+  /**
+   * The end of the log's key range as of this segment. The segment is not needed once the log is trimmed up to there.
+   */
   logEnd: string;
-  /** How much of it has been written, and how much is on disk. */
+  /** How many bytes of the segment have been written, and how many are on disk. */
   length: number;
   flushedLength: number;
 }
@@ -61,22 +63,22 @@ interface Young {
   readonly put: Put;
 }
 
-/** A flush, and what is on disk with it. */
+/** A flush, and what is on disk once it has ended. */
 interface Flush {
   readonly files: readonly OpenFile[];
   readonly lengths: readonly (readonly [Live, number])[];
   readonly sequence: number;
-  /** The last segment. */
+  /** The number of the last segment. */
   readonly number: number;
   readonly logStart: string;
   readonly bytes: number;
 }
 
-/** A segment is at least so many times larger than its head. */
+/** A segment may grow to at least this many times the size of its head. */
 const HEADS = 2;
 const RESERVED = 2;
 
-/** How much is brought over in a commit. */
+/** How many bytes of an earlier version's records are migrated in one commit. */
 const BROUGHT_BYTES = 1_048_576;
 
 export class SegmentLog {
@@ -86,26 +88,26 @@ export class SegmentLog {
   readonly #writer: LogWriter;
   #records: Records;
   #free: OpenFile[];
-  /** Oldest first. The last one is written. */
+  /** The segments in use, oldest first. The last one is appended to. */
   readonly #live: Live[] = [];
-  /** What is in these is written again elsewhere, but that is not on disk yet. */
+  /** Segments whose contents were written again elsewhere, but are not on disk there yet. */
   readonly #outdated: Live[] = [];
-  /** Nothing more is appended to this one. */
+  /** The segment that `endSegment` has closed to further appends. */
   #ended: Live | undefined;
   #number = 0;
   #generation: Buffer = Buffer.alloc(GENERATION_BYTES);
   #position = 0;
   #headBytes = 0;
-  /** The last commits that were appended, and applied. */
+  /** The sequence numbers of the last commit that was appended, and of the last that was applied. */
   #sequence = 0;
   #applied = 0;
   #flushed: FlushMark = { sequence: 0, number: 0 };
-  /** Whether a commit says so. */
+  /** Whether the mark of the last flush has been written into a commit. */
   #isFlushNoted = true;
   #young: Young[] = [];
-  /** What the start has found behind the flush mark. */
+  /** The bytes that the start has found after the flush mark. */
   #tails: Tail[] = [];
-  /** Oldest first. */
+  /** The files with unflushed writes, oldest first. */
   readonly #unflushed = new Set<OpenFile>();
   #writtenBytes = 0;
   #flushedBytes = 0;
@@ -164,7 +166,10 @@ export class SegmentLog {
     this.#merge(found.chain);
   }
 
-  /** Records of the last segments count as young, as long as there are not many. */
+  /**
+   * Treats the log records of the last segments as young, up to `mergedBytes`, so that the next segment takes them
+   * over.
+   */
   #merge(chain: readonly Linked[]): void {
     let bytes = 0;
     for (const { ofLog, after, previous } of chain.toReversed()) {
@@ -187,7 +192,7 @@ export class SegmentLog {
     this.flushNow();
   }
 
-  /** Takes over what an earlier version had. It is on disk then. */
+  /** Migrates the records of an earlier version. They are on disk when this returns. */
   bringOver(records: Records): void {
     let changes: Put[] = [];
     const write = (): void => {
@@ -209,7 +214,7 @@ export class SegmentLog {
     this.flushNow();
   }
 
-  /** Throws the system's error if the disk does not take them. Then none of them counts. */
+  /** Throws the system's error if the disk does not take the commits. Then none of them counts. */
   append(commits: readonly Commit[]): void {
     let pieces = this.#encode(commits);
     const limit = Math.max(this.#options.limits.segmentBytes, HEADS * this.#headBytes);
@@ -270,13 +275,13 @@ export class SegmentLog {
       this.append(commits);
       yield* this.flush();
     } catch (error) {
-      // Nothing counts that only these segments have.
+      // Free the segments of this attempt: nothing that only they hold has been acknowledged as durable.
       for (const { file } of this.#live.splice(this.#keptLength)) this.#free.push(file);
       throw error;
     }
   }
 
-  /** What the next start would read. */
+  /** The segments that the next start would read. */
   get parts(): readonly (Part & { readonly isLost: boolean })[] {
     return this.#live.map((live) => ({
       file: live.file,

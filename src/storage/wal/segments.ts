@@ -24,7 +24,7 @@ export interface Head {
   /** The segment before this one, and the last commit there that counts. */
   readonly previous: number;
   readonly after: number;
-  /** Whether that commit was on disk when this segment was begun. */
+  /** Whether the commit `after` was on disk when this segment was begun. */
   readonly isBehindFlush: boolean;
   /** The records of the log that earlier segments hold: from the first key up to, but not including, the second. */
   readonly log: readonly [string, string];
@@ -35,13 +35,13 @@ export interface Segment extends Head {
   readonly sequence: number;
   readonly records: readonly Change[];
   readonly commits: readonly StoredCommit[];
-  /** Where it ends in its file. */
+  /** Where the segment ends in its file. */
   readonly length: number;
 }
 
 const HEAD_KEY = Buffer.from('head');
 
-/** `records`: all small ones, and those of the log that no earlier segment holds for sure. */
+/** `records`: all small records, and the records of the log that no earlier segment holds for sure. */
 export const encodeHead = (
   head: Head,
   records: readonly Put[],
@@ -60,7 +60,7 @@ export function decodeSegment(bytes: Buffer): Segment | undefined {
   const [head, ...records] = first?.changes ?? [];
   if (first === undefined || head?.kind !== 'put' || !head.key.equals(HEAD_KEY)) return undefined;
   const { sequence } = first;
-  // Its checksum is right, so it is what `encodeHead` has written.
+  // The head's checksum is right, so it is what `encodeHead` has written.
   return { ...(JSON.parse(head.value.toString()) as Head), sequence, records, commits, length };
 }
 
@@ -74,12 +74,12 @@ export interface RecoveredStore {
 }
 
 export interface Linked extends Segment {
-  /** Its records of the log, and where the log ends with it. */
+  /** The log records in this segment, and the end of the log's key range after them. */
   readonly ofLog: readonly Put[];
   readonly logEnd: string;
 }
 
-/** Undefined: there is none. Throws a `StoreFailure` if a part is missing that was on disk. */
+/** Returns undefined if there is no log. Throws a `StoreFailure` if a part is missing that was on disk. */
 export function findLog(
   segments: readonly Segment[],
   letter: string | undefined,
@@ -134,7 +134,7 @@ function read(chain: readonly Segment[], letter: string | undefined): RecoveredS
     ];
     const ofLog = changes.filter((change) => records.isOfLog(change));
     if (next === undefined) records.dropLog(segment.log[0]);
-    // Small records are whole in the last head.
+    // The last segment has all small records, so earlier ones contribute only their log records.
     records.apply(next === undefined ? changes : ofLog);
     return { ...segment, ofLog, logEnd: records.log[1] };
   });

@@ -25,7 +25,7 @@ const FILES = new RegExp(
 const UNFINISHED = 'damaged.new';
 const FOLDER = /^damaged\.(\d+)$/;
 
-/** A disk on which so many stores have failed one after the other needs a person. */
+/** The maximum number of stores that are set aside. A disk that fails more often needs an operator. */
 const FOLDERS_MAX = 5;
 
 /** Whether a start has failed because a check has found damage. An error that nobody has foreseen proves none. */
@@ -34,7 +34,7 @@ export function isDamage(error: unknown): error is Error {
   return error.reason === 'damaged' && (error.cause === undefined || isDamage(error.cause));
 }
 
-/** Oldest first. */
+/** The numbers of the `damaged.N` folders, oldest first. */
 const numbersIn = (dir: string): readonly number[] =>
   (existsSync(dir) ? readdirSync(dir) : [])
     .flatMap((name) => FOLDER.exec(name)?.[1] ?? [])
@@ -77,7 +77,10 @@ function move(dir: string): string {
   return folder;
 }
 
-/** Only when they cannot be the last copy of anything. `kept`: how many of the newest stay. Returns the others. */
+/**
+ * Deletes all but the `kept` newest folders, and returns the deleted ones. They must not hold the last copy of any
+ * data.
+ */
 export async function deleteSetAside(dir: string, kept: number): Promise<readonly string[]> {
   const folders = numbersIn(dir)
     .slice(0, kept === 0 ? undefined : -kept)

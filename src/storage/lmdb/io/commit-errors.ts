@@ -1,7 +1,9 @@
 /** Finds out why a commit of LMDB's library has failed. */
 import { setTimeout as pause } from 'node:timers/promises';
 
-/** LMDB reports the reason for a failed commit a moment after the failure. On a busy machine a moment is long. */
+/**
+ * How long to wait for the reason of a failed commit. LMDB reports it after the failure, and late on a busy machine.
+ */
 const REASON_MS = 5_000;
 
 /**
@@ -17,7 +19,7 @@ function reasonBehind(error: unknown): Promise<unknown> | undefined {
   return soon(told);
 }
 
-/** Undefined if it takes too long. */
+/** Resolves with undefined if `reason` takes longer than `REASON_MS`. */
 export const soon = <Result>(reason: Promise<Result>): Promise<Result | undefined> =>
   Promise.race([reason, pause(REASON_MS, undefined, { ref: false })]);
 

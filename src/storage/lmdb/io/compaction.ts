@@ -34,13 +34,13 @@ import { checkDirectory } from './lmdb-header.ts';
 const FOLDER = 'compacted';
 const DATA_FILE = 'data.mdb';
 
-/** Keys of the tables begin with a letter. */
+/** A key that no record has, since the keys of the tables begin with a letter. */
 const UNUSED_KEY = Buffer.from([0xff]);
 
-/** A file is left alone unless so much of it, and half, is unused. */
+/** A file is compacted only if at least this much, and at least half of it, is unused. */
 const UNUSED_BYTES_MIN = 1 << 20;
 
-/** Others may write to the disk meanwhile. */
+/** The free space that is needed beyond the copy, since other programs may write to the disk meanwhile. */
 const SPARE_BYTES = 128 << 20;
 
 /** To be called at each start, since a crash may have left a copy. */
@@ -50,7 +50,7 @@ export function removeUnfinishedCopy(dir: string): void {
   rmSync(join(dir, FOLDER), { recursive: true });
 }
 
-/** Resolves with what it has done. If it rejects, the store is as it was. */
+/** Resolves with a message that says what was done. If it rejects, the store is as it was. */
 export async function compact(dir: string): Promise<string> {
   const path = join(dir, DATA_FILE);
   if (!existsSync(path)) return `there is no ${DATA_FILE} yet`;
@@ -63,7 +63,7 @@ export async function compact(dir: string): Promise<string> {
   if (hasCheckMark(filesIn(dir))) throw new Error('its records must be checked first: restart it once more');
   if (spaceOf(statfsSync(dir)).freeBytes < tablesBytes + SPARE_BYTES)
     throw new Error(`the copy needs ${bytesText(tablesBytes + SPARE_BYTES)} of free space`);
-  // It checks all pages, and keeps other processes out.
+  // Opening the environment checks all pages, and keeps other processes out.
   const lmdb = new LmdbEnvironment(dir, new FullDisk(platformIn(dir)));
   try {
     await replace(dir, lmdb);
@@ -78,7 +78,7 @@ async function replace(dir: string, lmdb: LmdbEnvironment): Promise<void> {
     setCheckMark(filesIn(dir), true);
     throw new Error(lmdb.damage);
   }
-  // The copy has a later number (I10).
+  // The copy gets a later transaction number, which would hide that transactions are missing (I10).
   if (lmdb.file.transaction < (new MarkFile(filesIn(dir)).found?.transaction ?? 0))
     throw new Error(`${DATA_FILE} may lack transactions`);
   const folder = join(dir, FOLDER);

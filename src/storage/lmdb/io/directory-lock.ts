@@ -20,10 +20,12 @@ const F_UNLCK = 2;
 export const inUse = (dir: string, by = 'another process'): StoreFailure =>
   new StoreFailure(`the data directory ${dir} is in use by ${by}`, { reason: 'in-use' });
 
-/** Not for a directory that this process has open: closing any descriptor of the file gives up its locks. */
+/**
+ * Never call this for a directory that this process has open: closing any descriptor of the file gives up its locks.
+ */
 export function checkNotInUse(dir: string): void {
   const path = join(dir, 'lock.mdb');
-  const control = native()?.load('').func('int fcntl(int, int, void *)') as Call | undefined; // As it is declared there.
+  const control = native()?.load('').func('int fcntl(int, int, void *)') as Call | undefined; // The type is as declared.
   if (control === undefined || !existsSync(path)) return;
   const lock = Buffer.alloc(FLOCK_BYTES);
   lock.writeInt16LE(F_WRLCK, 0);
@@ -32,7 +34,7 @@ export function checkNotInUse(dir: string): void {
   const status = control(fd, F_GETLK, lock);
   closeSync(fd);
   if (status !== 0 || lock.readInt16LE(0) === F_UNLCK) return;
-  // A process of another container has no number here.
+  // A process of another container has no pid here.
   const pid = lock.readInt32LE(24);
   throw inUse(dir, pid > 0 ? `process ${pid}` : undefined);
 }

@@ -1,10 +1,11 @@
 /**
- * What versions before format 3 have written, and how it is brought over.
+ * The layout that versions before format 3 have written, and its migration.
  *
  *     a tree of LMDB, and later commits in journal.0 and journal.1 ─► the log's segments ─► signposts in place of the tree
  *
- * The signposts are what those versions read first in a directory. They say that its data is of a later version, and stop.
- * A store without a log is small. So it is written back when it is closed, and those versions can go on with it.
+ * The *signposts* are the records that those versions read first. They tell them that the data is of a later version,
+ * so that they stop. A store without a log is small. So it is written back when it is closed, and those versions can go
+ * on with it.
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -44,11 +45,11 @@ export class EarlierLayout implements EarlierRecords {
     this.#lmdb = lmdb;
   }
 
-  /** All records in the order of their keys; undefined if they have been brought over. */
+  /** All records in the order of their keys; undefined if they have been migrated already. */
   records(): Records | undefined {
     const { data, meta } = this.#lmdb.earlier;
     const layout = meta.get(LAYOUT_KEY);
-    // Unlike a signpost, that record has no checksum. A later layout changes both.
+    // Unlike a signpost, the layout record has no checksum, so the two are compared. A later layout changes both.
     const isSignposted = SIGNPOSTS.some((key) => data.get(key)?.equals(seal({ format: LAYOUT })));
     if (isSignposted && layout?.toString() !== `${LAYOUT}`)
       throw new StoreFailure('the record that names the layout of data.mdb is damaged');
@@ -63,7 +64,7 @@ export class EarlierLayout implements EarlierRecords {
     return records;
   }
 
-  /** To be called when all of it is on disk elsewhere. */
+  /** Writes the signposts. To be called when all records are on disk in the log's segments. */
   leave(): void {
     const { data, meta } = this.#lmdb.earlier;
     this.#lmdb.writeNow(() => {
@@ -83,7 +84,7 @@ export class EarlierLayout implements EarlierRecords {
     return JOURNALS.some((name) => existsSync(join(this.#dir, name)));
   }
 
-  /** The opposite of `leave`. Everything must still be known. */
+  /** The opposite of `leave`. All records must still be in memory. */
   writeBack(records: Records): void {
     const { data, meta } = this.#lmdb.earlier;
     this.#lmdb.writeNow(() => {
@@ -94,7 +95,7 @@ export class EarlierLayout implements EarlierRecords {
     });
   }
 
-  /** Frees the space. A crash may have come between this and `leave`. */
+  /** Frees the space of the earlier layout. A crash may have come between `leave` and this call. */
   clear(): void {
     for (const name of JOURNALS) rmSync(join(this.#dir, name), { force: true });
     const { data } = this.#lmdb.earlier;
@@ -111,7 +112,7 @@ export class EarlierLayout implements EarlierRecords {
         });
   }
 
-  /** Those that the tree does not have. */
+  /** The commits in the journal files that the tree does not have yet. */
   #laterCommits(): readonly StoredCommit[] {
     const mark = this.#mark();
     if (mark === undefined) return [];

@@ -1,13 +1,13 @@
 /**
- * Keeps the end of the process out of the thread's transactions. Node stops a worker wherever it is, and LMDB's cleanup then waits
- * for ever for the lock that the worker itself holds (`cleanupStrayTxns`).
+ * Keeps the process from exiting during a transaction of the worker thread. Node stops a worker wherever it is, and
+ * LMDB's cleanup then waits for ever for the lock that the worker itself holds (`cleanupStrayTxns`).
  *
  * Each side sets its own cell before it reads the other's, so at least one of them sees the other.
  */
 const WRITING = 0;
 const EXITING = 1;
 
-/** Only a disk that hangs needs longer. */
+/** How long an exit waits for the transaction. Only a disk that hangs needs longer. */
 const EXIT_TIMEOUT_MS = 3_000;
 
 export class Exiting extends Error {
@@ -22,7 +22,7 @@ export class ExitGuard {
     this.cells = cells;
   }
 
-  /** In the worker. */
+  /** Runs a transaction in the worker, and holds off the exit meanwhile. */
   during<Result>(transact: () => Result): Result {
     Atomics.store(this.cells, WRITING, 1);
     try {
@@ -34,12 +34,12 @@ export class ExitGuard {
     }
   }
 
-  /** In the worker, to give up a long transaction. */
+  /** Throws if the process is exiting. The worker calls this to give up a long transaction. */
   check(): void {
     if (Atomics.load(this.cells, EXITING) === 1) throw new Exiting();
   }
 
-  /** In the main thread, when the process exits. */
+  /** Runs in the main thread when the process exits, and waits for the worker's transaction to end. */
   readonly onExit = (): void => {
     Atomics.store(this.cells, EXITING, 1);
     if (Atomics.wait(this.cells, WRITING, 1, EXIT_TIMEOUT_MS) === 'timed-out')

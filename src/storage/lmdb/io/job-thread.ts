@@ -1,5 +1,5 @@
 /**
- * The thread that runs a store's jobs (`job-worker.ts`). It starts before the first one.
+ * The thread that runs a store's jobs (`job-worker.ts`). It is started before the first job.
  *
  *     read: the plans go there ─► their results, and what was read ─► write: one transaction ─► what was written
  */
@@ -27,7 +27,7 @@ export type ToJobWorker =
 export interface JobWorkerData {
   readonly kind: 'jobs';
   readonly dir: string;
-  /** Of `data.mdb`. */
+  /** The file descriptor of `data.mdb`. */
   readonly fd: number;
   readonly guard: Int32Array;
   /** The cells of `common/progress.ts`. */
@@ -52,7 +52,7 @@ export class JobThread implements JobRunner {
 
   readonly #guard = new ExitGuard();
   readonly #progress = new Uint32Array(new SharedArrayBuffer(PROGRESS_CELLS * Uint32Array.BYTES_PER_ELEMENT));
-  /** Of the program as it was at the start of the process. */
+  /** The checksum of the thread's program file at the start of the process. */
   readonly #fingerprint: number | undefined;
   isOutdated = false;
 
@@ -67,7 +67,10 @@ export class JobThread implements JobRunner {
     return this.#hasFailed ? undefined : progressIn(this.#progress).progress;
   }
 
-  /** Returns whether it runs. An upgrade may have replaced its program by one that expects other plans. */
+  /**
+   * Returns whether the thread runs. It is not started if an upgrade has replaced its program, which may expect other
+   * plans.
+   */
   start(): boolean {
     if (this.#worker !== undefined) return true;
     const fingerprint = fingerprintOf(this.#program);
@@ -122,7 +125,8 @@ export class JobThread implements JobRunner {
       progress: this.#progress,
     };
     const worker = startPrompt(() => new Worker(this.#program, { name: 'checkpoints', workerData }));
-    // That says nothing about the data, which a failure of the store would give up.
+    // The thread's end says nothing about the data. So it is a `Bug`, not a store failure, which would give the data
+    // up.
     const end = (why: string): void =>
       this.#onEnd((this.#end ??= new Bug(`the checkpoint thread has ended: ${why}`)));
     worker.on('message', (answer: JobAnswer | JobFailure) => this.#onAnswer(answer));
@@ -134,7 +138,7 @@ export class JobThread implements JobRunner {
   }
 }
 
-/** Undefined if it cannot be read at present. */
+/** Returns undefined if the program cannot be read at present. */
 function fingerprintOf(program: URL): number | undefined {
   try {
     return checksum(readFileSync(program));

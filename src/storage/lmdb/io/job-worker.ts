@@ -66,7 +66,7 @@ function failureOf(error: unknown): JobFailure {
   return { failure: messageOf(error), code, isDamage };
 }
 
-/** To be called by the thread's program. The deferred check has a thread with the same one. */
+/** The entry point of the thread's program. The deferred check's thread runs the same program. */
 export function runJobs(program: JobProgram): void {
   const port = parentPort;
   invariant(port !== null, 'jobs run in a thread');
@@ -81,7 +81,7 @@ export function runJobs(program: JobProgram): void {
       const answer = message.kind === 'read' ? jobs.read(message.plans, message) : jobs.write();
       port.postMessage(answer, [answer.heads.buffer as ArrayBuffer, ...(answer.garbage ?? [])]);
     } catch (error) {
-      // To open the store can fail for lack of descriptors or memory.
+      // Opening can fail for lack of descriptors or memory, which says nothing about the store.
       if (jobs === undefined && !(error instanceof BrokenStore)) throw error;
       port.postMessage(failureOf(error));
     }

@@ -53,7 +53,10 @@ const READ_AHEAD = { noReadAhead: hasMemoryLimit };
  */
 export const FREE_LIST = { maxFreeSpaceToRetain: 0 };
 
-/** Of a new file. LMDB would take the system's, and with pages of 64 KiB a transaction needs up to sixteen times the memory. */
+/**
+ * The page size of a new file. LMDB would take the system's, and with 64 KiB a transaction needs up to sixteen times
+ * the memory.
+ */
 export const SMALL_PAGES = { pageSize: 4_096 };
 
 /** A file that is too large for its map gets this much room beyond its end, so that keys can be deleted. */
@@ -102,7 +105,7 @@ export class LmdbTree implements MappedTree {
     // The library reuses this buffer for the next read, and the buffer is longer than its `length` says.
     if (found.length <= SLICE_BYTES)
       return Buffer.from(Uint8Array.prototype.subarray.call(found, 0, found.length));
-    // A long one may be a view of the map, whose pages come from the disk while it is copied.
+    // A long value may be a view of the map, whose pages come from the disk while it is copied.
     return copyOfPart(Buffer.from(found.buffer, found.byteOffset, found.length), 0, found.length);
   }
 
@@ -127,7 +130,7 @@ export class LmdbTree implements MappedTree {
     return [...this.#db.getKeys({ start: startOf(from), end: to, limit })];
   }
 
-  /** The buffers must not change until it ends. */
+  /** The buffers must not change until the task ends. */
   *write(changes: readonly Change[]): Task {
     yield* this.#turns.take(() => withReason(this.#db.batch(() => this.#apply(changes))));
   }
@@ -160,7 +163,7 @@ export class LmdbTree implements MappedTree {
 }
 
 export interface MapLimit {
-  /** Left out: the map grows with the file. */
+  /** A fixed size for LMDB's map. Without it, the map grows with the file. */
   readonly mapSizeMax?: number | undefined;
 }
 

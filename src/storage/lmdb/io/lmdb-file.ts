@@ -1,8 +1,8 @@
 /**
  * LMDB's file, read by system calls and not through its map (I12). So damage gives a `BrokenStore`, and never a signal.
  *
- * It holds the version that the last finished transaction has left. LMDB overwrites none of its pages in the next one, so it
- * needs no read transaction, provided that `refresh` is called between any two.
+ * An `LmdbFile` reads the version that the last finished transaction has left. The next transaction overwrites none of
+ * its pages, so no read transaction is needed, provided that `refresh` is called between any two.
  */
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ export const TREE_NAMES = ['tables', 'data', 'meta'] as const;
 
 /** A longer free list is checked only at the start, since clients would wait for it. */
 const FREE_LIST_PAGES_MAX = 64;
-/** Its checksum is quicker. */
+/** The limits for only checksumming the free list, which is quicker than checking it. */
 const SUMMED_PAGES_MAX = 1_024;
 const SUMMED_RECORDS_MAX = 1_024;
 
@@ -37,7 +37,10 @@ export class LmdbFile implements CheckedFile {
   #current: Current;
   #freeList: { readonly transaction: number; readonly checksum: number } | undefined;
 
-  /** `shared`: the descriptor of another thread, which closes it. `meta`: of an earlier version, which that thread holds. */
+  /**
+   * `shared`: a descriptor that another thread owns and closes. `meta`: selects an earlier version, which that thread
+   * holds.
+   */
   constructor(dir: string, shared?: number, meta?: Meta) {
     this.#path = join(dir, 'data.mdb');
     this.fd = shared ?? openSync(this.#path, 'r');
@@ -122,7 +125,7 @@ export class LmdbFile implements CheckedFile {
       throw damage('it was deleted or replaced');
   }
 
-  /** Checks what no read of the tables comes by. No transaction may be under way. */
+  /** Checks the parts of the file that no read of the tables touches. No transaction may be under way. */
   checkRest(): void {
     this.checkName();
     const found = this.#readCurrent();

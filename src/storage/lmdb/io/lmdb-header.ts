@@ -25,7 +25,7 @@ const HEADER_BYTES = 64;
 /** A new environment needs two pages, and two more for its lock file. The rest is for other programs on the disk. */
 const FREE_BYTES_MIN = 1_048_576;
 
-/** A new environment is smaller. */
+/** The file of a newly created environment is smaller than this. */
 const UNBORN_BYTES_MAX = 1_048_576;
 
 /** Throws an error if LMDB cannot open or create its files here. */
@@ -46,7 +46,10 @@ export function checkDirectory(dir: string): void {
   }
 }
 
-/** The power failed while LMDB made the file. Nothing was stored yet: a log is begun only behind it. */
+/**
+ * Whether the power failed while LMDB created the file. Nothing was stored then, since the log is begun only
+ * afterwards.
+ */
 function isUnborn(fd: number, size: number): boolean {
   const first = headerAt(fd, 0);
   return size <= UNBORN_BYTES_MAX && (isMeta(first) || first.every((byte) => byte === 0));

@@ -1,9 +1,9 @@
 /**
- * Lets one transaction of LMDB follow the other. Each ends when its root is on disk.
+ * Serialises LMDB's transactions. Each ends when its root is on disk.
  *
  * A transaction that finds no space is repeated later. But if LMDB cannot write the root itself, it refuses everything
- * from then on, also reads, until the process ends (`MDB_PANIC`). Then this is the end, and its cause is what the system
- * said about the root.
+ * from then on, also reads, until the process ends (`MDB_PANIC`). All later transactions then fail with the error of
+ * that write.
  */
 import type { StoreFailure } from '../../../common/store/ordered-store.ts';
 import type { FullDisk } from '../../full-disk.ts';
@@ -40,14 +40,14 @@ export class LmdbTurns {
     return this.#disk.attempt(() => awaited(turn));
   }
 
-  /** Why LMDB refuses everything, if it does. The transaction that met the reason may still be on its way here. */
+  /** Why LMDB refuses everything, if it does. Waits for the last transaction, whose error may be the reason. */
   async end(): Promise<StoreFailure | undefined> {
     await this.#last;
     return this.#end;
   }
 
   async #carryOut<Result>(transact: () => Promise<Result>): Promise<Result> {
-    // LMDB would never answer.
+    // After a panic, LMDB would never answer.
     if (this.#end !== undefined) throw this.#end;
     const result = await transact();
     await promiseOf(this.#roots.settle(this.#disk));

@@ -10,7 +10,7 @@ import { EarlierLayout } from './earlier-layout.ts';
 import { JobThread } from './job-thread.ts';
 import { LmdbEnvironment, type MapLimit } from './lmdb-environment.ts';
 
-/** `program` is that of the threads (`job-worker.ts`). Without it, `check` must not allow a deferred check. */
+/** `program` is what the threads run (`job-worker.ts`). Without it, `check` must not allow a deferred check. */
 export function openLmdb(
   dir: string,
   program: URL | undefined,

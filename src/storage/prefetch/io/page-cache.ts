@@ -13,7 +13,7 @@ const MADV_WILLNEED = 3;
 
 const MAPPED_BYTES_MIN = 2 ** 30;
 
-/** Of a longer part only the beginning counts. Reading on from there is sequential. */
+/** Only this many pages at the start of an extent are checked and requested. The rest is read sequentially. */
 const PAGES_MAX = 2_048;
 
 /** One `madvise` starts only as much as the device takes at once, which is usually 128 KiB or more. */
@@ -23,7 +23,7 @@ type Calls = Record<'mmap' | 'munmap' | 'mincore' | 'madvise' | 'getpagesize', C
 
 function callsOf(koffi: Koffi): Calls {
   const library = koffi.load('');
-  const declared = (definition: string): Call => library.func(definition) as Call; // As it says.
+  const declared = (definition: string): Call => library.func(definition) as Call; // The type is as declared.
   return {
     mmap: declared('intptr_t mmap(intptr_t, size_t, int, int, int, int64_t)'),
     munmap: declared('int munmap(intptr_t, size_t)'),
@@ -52,7 +52,9 @@ export class PageCache {
     this.#pageBytes = calls.getpagesize();
   }
 
-  /** Whether the disk has yet to deliver some of these bytes. Then it has been told to. False if the system does not say. */
+  /**
+   * Whether some of these bytes are not in the page cache. If so, they are requested. False if the system does not say.
+   */
   isAwaited(position: number, length: number): boolean {
     const pageBytes = this.#pageBytes;
     const from = position - (position % pageBytes);
@@ -68,7 +70,7 @@ export class PageCache {
   #request(from: number, to: number): boolean {
     for (let at = from; at < to; at += REQUEST_BYTES) {
       if (this.#calls.madvise(at, Math.min(REQUEST_BYTES, to - at), MADV_WILLNEED) !== 0) return false;
-      // It waits while the device's queue is full.
+      // `madvise` blocks while the device's queue is full.
       noteProgress();
     }
     return true;

@@ -8,7 +8,7 @@ import { HeededCache } from '../heeded-cache.ts';
 import type { CachedFile, Paging } from '../prefetcher.ts';
 import { PageCache } from './page-cache.ts';
 
-/** `ZFS_SUPER_MAGIC`. It does not fill the page cache when asked to. */
+/** `ZFS_SUPER_MAGIC`. ZFS does not fill the page cache when asked to. */
 const ZFS = 0x2f_c1_2f_c1;
 
 export const pagingOf = (fd: number): Paging => ({
@@ -41,7 +41,7 @@ function isOnZfs(fd: number): boolean {
   try {
     return statfsSync(`/proc/self/fd/${fd}`).type === ZFS;
   } catch {
-    // Without /proc, `HeededCache` finds it out.
+    // Without /proc, `HeededCache` detects ZFS by its behaviour.
     return false;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The before-images of one snapshot: an LMDB file beside the store. It loses its name at once, so the system frees its space
- * when it is closed, and after a crash. Nothing is flushed.
+ * The before-images of one snapshot: an LMDB file beside the store. The file is unlinked at once, so the system frees
+ * its space when it is closed, and after a crash. Nothing is flushed.
  *
  *     u32 checksum of key and image │ image
  *
@@ -27,7 +27,7 @@ import type { Images } from '../moving-snapshot.ts';
 
 const NAME = 'before-images';
 
-/** LMDB holds four, at most, and one is ours. */
+/** The file descriptors that are needed: up to four for LMDB, and one for us. */
 const DESCRIPTORS = 5;
 
 /** If LMDB cannot open a file, its library ends the process with a segmentation fault. */
