@@ -13,14 +13,15 @@ export const PORT_MAX = 65_535;
 
 const WITH_BRACKETS = /^(?:\[[^\]]+\]|[^:[\]]+):\d+$/;
 
-/** Undefined if the text is not an address. It needs a port from 1 to 65535, and brackets around an IPv6 address. */
+/** Parses an address, or returns undefined. The port must be from 1 to 65535, and an IPv6 address needs brackets. */
 export function parseAddress(text: string): Address | undefined {
   const address = WITH_BRACKETS.test(text) ? parseRedisAddress(text) : undefined;
   return address !== undefined && isHost(address.host) ? address : undefined;
 }
 
 /**
- * Also reads `::1:7000`, as Redis writes it: the port follows the last colon. `hostIfEmpty` is the host for `:7000`.
+ * Like `parseAddress`, but also reads `::1:7000`, as Redis writes it: the port follows the last colon. `hostIfEmpty` is
+ * the host for `:7000`.
  */
 export function parseRedisAddress(text: string, hostIfEmpty?: string): Address | undefined {
   const colon = text.lastIndexOf(':');
@@ -32,11 +33,15 @@ export function parseRedisAddress(text: string, hostIfEmpty?: string): Address |
   return { host, port };
 }
 
-/** The host in an address such as `10.0.0.1:5000`, or that of a Unix socket, `/run/redis.sock:0`; empty if there is none. */
+/**
+ * The host of an address such as `10.0.0.1:5000`; `localhost` for a Unix socket (`/run/redis.sock:0`); otherwise empty.
+ */
 export const hostIn = (address: string): string =>
   address.startsWith('/') ? 'localhost' : (parseRedisAddress(address)?.host ?? '');
 
-/** A server that listens on all addresses, IPv6 included, sees the others in a form that not every client can dial. */
+/**
+ * Strips the prefix `::ffff:`. A dual-stack server sees IPv4 addresses in that form, which not every client can dial.
+ */
 export const plainHost = (host: string): string => host.replace(/^::ffff:(?=\d+\.)/i, '');
 
 export const formatAddress = ({ host, port }: Address): string =>
@@ -48,7 +53,7 @@ const LOOPBACK =
 /** Whether this host means, on every machine, the machine itself. */
 export const isLoopback = (host: string): boolean => LOOPBACK.test(host);
 
-/** Whoever connects from the address to which it connects is on the same machine. */
+/** Whether a connection comes from this machine: from a loopback address, or from the address to which it connects. */
 export const isLocal = (remoteHost: string, localHost: string): boolean =>
   isLoopback(remoteHost) || (remoteHost !== '' && remoteHost === localHost);
 
@@ -81,5 +86,8 @@ interface Ends {
 export const endsOf = ({ remoteAddress, remotePort, localAddress, localPort }: Ends): string =>
   [remoteAddress, remotePort, localAddress, localPort].join(' ');
 
-/** Begins the word of a gateway's greeting that has the nonce of the slave which it means. Earlier versions ignore it. */
+/**
+ * In a gateway's greeting, the prefix of the word that carries the intended slave's nonce. Earlier versions ignore the
+ * word.
+ */
 export const MEANT_FOR = 'FOR=';

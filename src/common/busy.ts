@@ -1,7 +1,7 @@
 /** Busy is not dead: whoever waits for a slave that is busy with one long piece of work waits longer (protocol, B2). */
 import { after, type Instant, later, sooner } from './time.ts';
 
-/** No deadline is put off for longer. The longest script fits in, with its runs that are undone (L11). */
+/** The longest extension of a deadline. It covers the longest script, including its runs that are rolled back (L11). */
 export const BUSY_WAIT_MS_MAX = 120_000;
 
 /** The default of `busy-reply-threshold`, as in Redis. */
@@ -13,10 +13,13 @@ export const SCRIPT_TIME_LIMIT_MS_MAX = 60_000;
 /** Scripts that call many commands take up to six times as long here as in Valkey. This leaves some room. */
 const SLOWNESS = 8;
 
-/** The limit without `--script-time-limit`: what Valkey finishes within the threshold, or within its default, fits in (L4). */
+/**
+ * The time limit without `--script-time-limit`. It suffices for any script that Valkey finishes within
+ * `busy-reply-threshold`, or within that setting's default (L4).
+ */
 export const scriptTimeLimitMsFor = (thresholdMs: number): number =>
   Math.min(SCRIPT_TIME_LIMIT_MS_MAX, SLOWNESS * Math.max(BUSY_THRESHOLD_MS, thresholdMs || Infinity));
 
-/** A deadline that does not come before `until`, the time that is allowed for a slave that was busy. */
+/** Postpones a deadline to `until`, the time granted to a busy slave, but by at most `BUSY_WAIT_MS_MAX`. */
 export const extended = (deadline: Instant, until: Instant): Instant =>
   sooner(later(deadline, until), after(deadline, BUSY_WAIT_MS_MAX));

@@ -1,23 +1,23 @@
 /**
- * How many keys there are in each database, apart from database 0. That one has the rest: `in` says so, given the sum of
- * all. So nothing is counted here while only database 0 is used.
+ * Key counts for every database except 0. The method `in` derives the count of database 0 from the total. So nothing is
+ * counted here while only database 0 is used.
  */
 import { DATABASES_MAX, FIELD_NOTES } from './ids.ts';
 
 export interface KeyCount {
   readonly keys: number;
-  /** How many of them have a time to live. */
+  /** How many of the keys have a time to live. */
   readonly expiring: number;
-  /** The mean time that those have left, if it was estimated. */
+  /** The mean remaining time of the expiring keys, if it was estimated. */
   readonly meanTtlMs?: number;
-  /** So many keys are hashes with fields that expire. The gateway of a ring does not know that number. */
+  /** The number of hashes with expiring fields. The gateway of a ring does not know it. */
   readonly withFieldTimes?: number;
 }
 
 /** Each database that has keys, in order. */
 export type Keyspace = readonly (readonly [database: number, count: KeyCount])[];
 
-/** Plain data: all databases but 0, also the hidden ones. */
+/** `DatabaseCounts` as plain data: all databases except 0, including the hidden ones. */
 export type CountsList = readonly (readonly [database: number, count: KeyCount])[];
 
 const NONE: KeyCount = { keys: 0, expiring: 0 };
@@ -25,7 +25,7 @@ const NONE: KeyCount = { keys: 0, expiring: 0 };
 export class DatabaseCounts {
   readonly #counts = new Map<number, KeyCount>();
 
-  /** A database that is listed twice has the sum. */
+  /** If a database is listed twice, its counts are added. */
   constructor(list: CountsList = []) {
     for (const [database, count] of list) this.note(database, count.keys, count.expiring);
   }
@@ -34,7 +34,7 @@ export class DatabaseCounts {
     return [...this.#counts].filter(([, { keys }]) => keys !== 0);
   }
 
-  /** `database` has so many keys more, and so many more of them expire. */
+  /** Adds `keys` and `expiring` to the counts of `database`. */
   note(database: number, keys: number, expiring: number): void {
     if (database === 0) return;
     const before = this.#counts.get(database) ?? NONE;
@@ -57,14 +57,14 @@ export class DatabaseCounts {
     return { keys, expiring };
   }
 
-  /** Without database 0. */
+  /** The non-empty databases that clients can see, except database 0. */
   get others(): Keyspace {
     const isShown = ([database, { keys }]: readonly [number, KeyCount]): boolean =>
       keys > 0 && database < DATABASES_MAX;
     return [...this.#counts].filter(isShown).sort(([a], [b]) => a - b);
   }
 
-  /** `sum`: of all databases. */
+  /** The counts of all visible databases, including 0. `sum` is the total over all databases. */
   in(sum: KeyCount): Keyspace {
     const { others, hidden } = this;
     let { keys, expiring } = sum;

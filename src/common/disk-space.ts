@@ -2,13 +2,13 @@
  * How large a file system is, and how much of it is free, from what `statfs` says.
  *
  * The counts are in units of `frsize`. `bsize` is only the best size for a transfer. The two mostly agree, but on a
- * directory that Docker Desktop shares, `bsize` is 256 times as large. Node names `frsize` since 24.16 and 26.1.
+ * directory that Docker Desktop shares, `bsize` is 256 times as large. Node reports `frsize` since 24.16 and 26.1.
  */
 export interface FileSystemStats {
   readonly blocks: number;
   readonly bavail: number;
   readonly bsize: number;
-  /** Undefined where Node does not say. */
+  /** Undefined with Node versions that do not report it. */
   readonly frsize?: number;
 }
 
@@ -16,7 +16,7 @@ export interface Space {
   readonly totalBytes: number;
   /** What is left for this user. */
   readonly freeBytes: number;
-  /** How many more files it can hold. Left out if it has no such limit, or that was not asked. */
+  /** How many more files the file system can hold. Omitted if it has no such limit, or the number was not queried. */
   readonly freeInodes?: number | undefined;
 }
 

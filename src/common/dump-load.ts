@@ -1,15 +1,15 @@
 /**
- * How far a new cluster has come with the files of a Redis that its machines have found. It is in the journal, and all servers hear
- * of it with the users.
+ * A new cluster's progress in loading the Redis files that its machines have found. The state is in the journal, and is
+ * sent to all servers together with the ACL users.
  *
  *     none ─► claimed ─► loading ─► over          at `claimed`, each machine offers what it has
  *       └────────┴────────────────────▲
  *
  * Invariants (protocol S3)
- *   1. Only the machine whose files are proved newest, or that the operator has chosen, takes it further.
+ *   1. Only the machine whose files are proved newest, or that the operator has chosen, advances the stage.
  *      So no second dump is loaded, not even after FLUSHALL.
  *   2. From `claimed` until `over`, clients of every machine get LOADING. So half a dump is never served.
- *   3. Keys are written only at `loading`, which begins when the cluster had none although clients were kept out.
+ *   3. Keys are written only at `loading`, which begins once the cluster is found empty with clients locked out.
  */
 import { flag, integer, list, oneOf, optional, record, text } from './wire/shape.ts';
 
@@ -39,17 +39,20 @@ export interface Age {
 
 export interface Offer {
   readonly by: string;
-  /** Left out if the machine has no files. */
+  /** Omitted if the machine has no files. */
   readonly age?: Age | undefined;
   /** The machine's `--load-from`. */
   readonly loadFrom?: string | undefined;
 }
 
 export interface DumpLoad {
-  /** The slave of the machine that loads, or that has claimed it first. */
+  /** The slave of the machine that loads, or that made the first claim. */
   readonly by: string;
   readonly stage: (typeof LOAD_STAGES)[number];
-  /** Left out by earlier versions, whose first claim wins, and when nothing was loaded. An order has its machine's own. */
+  /**
+   * What each machine offers. An order carries only its sender's offer. Omitted when nothing was loaded, and by earlier
+   * versions, in which the first claim wins.
+   */
   readonly offers?: readonly Offer[] | undefined;
 }
 
@@ -74,7 +77,7 @@ const age = record<Age>({
 
 const offer = record<Offer>({ by: text(NAME_MAX), age: optional(age), loadFrom: optional(text(NAME_MAX)) });
 
-/** As it comes from another server. */
+/** Validates a `DumpLoad` from another server. */
 export const dumpLoad = record<DumpLoad>({
   by: text(NAME_MAX),
   stage: oneOf(...LOAD_STAGES),
@@ -111,7 +114,7 @@ export const chosenIn = (offers: readonly Offer[]): readonly string[] => [
   ...new Set(offers.flatMap(({ loadFrom }) => loadFrom ?? [])),
 ];
 
-/** The machine that is to go on. Undefined if neither the operator nor a proof names exactly one with files. */
+/** The machine that must load. Undefined if neither the operator nor a proof names exactly one with files. */
 export function loaderOf({ by: first, offers = [] }: DumpLoad): string | undefined {
   const holders = offers.flatMap(({ by, age }) => (age === undefined ? [] : [{ by, age }]));
   const chosen = chosenIn(offers);
@@ -120,11 +123,14 @@ export function loaderOf({ by: first, offers = [] }: DumpLoad): string | undefin
   const newest = holders.filter((one) =>
     holders.every((other) => one === other || isAsNew(one.age, other.age)),
   );
-  // All of these have the same data. Among different dumps with one offset, version 0.2.0 also takes the last.
+  // All of `newest` have the same data. Among different dumps with one offset, version 0.2.0 also takes the latest.
   return newest.sort((a, b) => b.age.savedAt - a.age.savedAt || b.age.changedAt - a.age.changedAt)[0]?.by;
 }
 
-/** What holds after this order; undefined if it is refused. A step may be repeated, since its answer may get lost. */
+/**
+ * The state after the order `next`, or undefined if it is refused. A step may be repeated, since its answer may get
+ * lost.
+ */
 export function loadAfter(load: DumpLoad | undefined, next: DumpLoad): DumpLoad | undefined {
   const { by, stage } = next;
   if (load === undefined) return stage === 'loading' ? undefined : next;
@@ -134,7 +140,10 @@ export function loadAfter(load: DumpLoad | undefined, next: DumpLoad): DumpLoad 
   return stage === 'loading' ? { ...load, by, stage } : { by, stage };
 }
 
-/** A loader that starts again may have other files. Latecomers must compare theirs with those that are really loaded. */
+/**
+ * A restarted loader may have other files. Its offer is renewed, so that late machines compare their files with those
+ * really loaded.
+ */
 function afterStepOfLoader(load: DumpLoad, next: DumpLoad): DumpLoad | undefined {
   const { by, stage } = next;
   if (load.by !== by || LOAD_STAGES.indexOf(stage) < LOAD_STAGES.indexOf(load.stage)) return undefined;

@@ -115,9 +115,9 @@ export interface Uncertainty {
 }
 
 /**
- * After any other cause, those who number their writes ask again. Earlier client libraries know this one only by its
- * whole text, and would ask until their time is over. So it is still said without its word to all who number
- * their writes; the gateway adds the word for everybody else (`withCause`).
+ * The text for `answer-lost`, the only cause after which senders of numbered writes stop retrying. Earlier client
+ * libraries recognize it only by its exact text, and would retry until their timeout. So senders of numbered writes get
+ * it without the word for the cause; the gateway adds the word for all other clients (`withCause`).
  */
 const LOST =
   'UNCERTAIN the outcome of this write is not known: it was sent twice, and the first answer is not known any more';
@@ -137,14 +137,16 @@ export function causeOf(error: string): UncertainReason | undefined {
   return error === LOST ? 'answer-lost' : 'other';
 }
 
-/** The same error with the word for its cause, if that is missing and known. */
+/** Adds the word for the cause to an UNCERTAIN error, if the word is missing and known. */
 export function withCause(error: string): string {
   const cause = causeOf(error);
   const isComplete = cause === undefined || cause === 'other' || error.startsWith(`UNCERTAIN ${cause} `);
   return isComplete ? error : `UNCERTAIN ${cause}${error.slice('UNCERTAIN'.length)}`;
 }
 
-/** For `CONFIG SET min-replicas-to-write`, in the words of Redis. Unlike any other `NOREPLICAS` it is the last word. */
+/**
+ * Redis' error for `CONFIG SET min-replicas-to-write`. Unlike any other `NOREPLICAS`, the gateway does not retry it.
+ */
 export const noGoodReplicas = new Failure('NOREPLICAS Not enough good replicas to write.');
 
 const REFUSAL = /^(?:CLUSTERDOWN|TRYAGAIN|MOVED|NOREPLICAS(?! Not enough good))(?=[ \r]|$)/;
@@ -158,13 +160,16 @@ export type Refusal = 'CLUSTERDOWN' | 'TRYAGAIN' | 'MOVED' | 'NOREPLICAS';
 export const refusalIn = (error: string): Refusal | undefined =>
   REFUSAL.exec(error)?.[0] as Refusal | undefined; // The pattern matches only these words.
 
-/** The cause of a CLUSTERDOWN error after which no retry helps. Servers of all versions know it by its start, which must stay. */
+/**
+ * The cause of a CLUSTERDOWN error after which no retry helps. Servers of all versions recognize its first words, so do
+ * not change them.
+ */
 export const lostPartitionCause = (partition: number): string =>
   `partition ${partition} is lost: no live slave has all of its data`;
 
 export const isLostPartition = (error: string): boolean => /^CLUSTERDOWN partition \d+ is lost\b/.test(error);
 
-/** Clients tell a slave from a gateway by this, so its text must not change. */
+/** Clients tell a slave from a gateway by this error, so its text must not change. */
 export const askTheGateway = new Failure(
   'ERR slaves do not support this command: send it to the gateway, on the coordination server',
 );

@@ -9,7 +9,7 @@
  */
 import { isFounded, type View } from './view.ts';
 
-/** What this version can. */
+/** The highest feature version that this build supports. */
 export const FEATURE_VERSION = 11;
 
 /** The feature version that brings each feature. At feature version 0 one directory keeps the journal. */
@@ -18,7 +18,7 @@ const FEATURE_VERSIONS = {
 
   /** Databases other than 0. */
   databases: 2,
-  /** Values that are no strings. */
+  /** Data types other than strings. */
   collections: 2,
   functions: 2,
   /** Slaves answer in RESP3 when a gateway asks for it. */
@@ -48,7 +48,7 @@ const FEATURE_VERSIONS = {
   streams: 5,
   /** Fields of a hash have expiry times. */
   'expiring-fields': 5,
-  /** Long strings that are changed in place lie on pages. */
+  /** Long strings that are changed in place are stored in pages. */
   'paged-strings': 5,
   /** Owners delete keys to keep the data below `maxmemory`. */
   eviction: 5,
@@ -61,7 +61,7 @@ const FEATURE_VERSIONS = {
   selectors: 6,
   /** SWAPDB, and the record that says where each database is stored. */
   'swapped-databases': 6,
-  /** Values of more than 16 MiB, and writes that bring a whole long string or collection. */
+  /** Values of more than 16 MiB, and writes that carry a whole long string or collection. */
   'large-values': 6,
   /** The policies `allkeys-lrm` and `volatile-lrm`. */
   'lrm-policies': 6,
@@ -70,7 +70,7 @@ const FEATURE_VERSIONS = {
   /** Streams remember what their producers have added. */
   'idempotent-producers': 6,
 
-  /** A flush is one log entry, and a new table is stored beside what the old one has left. */
+  /** A flush is one log entry, and the new table is stored beside the remains of the old one. */
   'table-generations': 7,
   /** A small change of a long string is logged as a patch. */
   patches: 7,
@@ -90,9 +90,9 @@ const FEATURE_VERSIONS = {
   waiters: 9,
   /** A set that Redis would keep as a hash table says so in its record. */
   'set-encodings': 9,
-  /** Owners keep the cursors of SCAN, so that these hold at every gateway. */
+  /** Owners keep the cursors of SCAN, so that a cursor is valid at every gateway. */
   'owned-cursors': 9,
-  /** The owner applies a transaction's changes of functions to the calls behind them. */
+  /** Within a transaction, a change of functions applies to the calls that follow it. */
   'functions-in-transactions': 9,
   /** Gateways mark commands, and slaves report what these have read and changed. */
   marks: 9,
@@ -112,10 +112,13 @@ const FEATURE_VERSIONS = {
 
 export type Feature = keyof typeof FEATURE_VERSIONS;
 
-/** Of a view, or what a program can. Whoever says nothing is of an earlier version. */
+/** The feature version of a view or a program. Earlier versions state none, and count as 1. */
 export const featureVersionOf = (one: { readonly level?: number } | undefined): number => one?.level ?? 1;
 
-/** For a bare level: of a status, of a directory, or of a view that counts even before the cluster is founded. */
+/**
+ * Like `supports`, for a bare feature version: that of a status, a directory, or a view that counts even before the
+ * cluster is founded.
+ */
 export const versionHas = (level: number, feature: Feature): boolean => level >= FEATURE_VERSIONS[feature];
 
 /**

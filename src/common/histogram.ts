@@ -6,7 +6,7 @@ export const BOUNDS_MS = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 
 export const BUCKETS = BOUNDS_MS.length + 1;
 
 export interface Histogram {
-  /** For each bucket, without those below it. */
+  /** The count of each bucket; not cumulative. */
   readonly counts: number[];
   sumMs: number;
 }

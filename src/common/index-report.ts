@@ -6,7 +6,7 @@ export const INDEX_STATES = ['failed', 'over-limit', 'building', 'ready'] as con
 export type IndexState = (typeof INDEX_STATES)[number];
 
 export interface IndexReport {
-  /** Has one character for each byte. */
+  /** The name of the index, with one character per byte. */
   readonly name: string;
   readonly documents: number;
   readonly bytes: number;

@@ -1,7 +1,7 @@
 /** Which answers a partition keeps for writes that a gateway sends again (E7). */
 
-/** It keeps at least so many, and at most twice as many. `OK` does not count. */
+/** A partition keeps at least this many answers, and at most twice as many. `OK` does not count. */
 export const ANSWERS_MIN = 512;
 
-/** Longer answers are kept only if they have taken something away. */
+/** A longer answer is kept only if its command has removed data, as a pop does. */
 export const ANSWER_BYTES_MAX = 1_024;

@@ -9,11 +9,14 @@ export interface KeyChange {
    * too.
    */
   readonly events: readonly string[];
-  /** The command, if it was marked. */
+  /** The mark of the command that made the change, if it had one. */
   readonly by?: Mark | undefined;
 }
 
-/** A marked command has run, and its reply follows. This comes before what it has done, and names no key. */
+/**
+ * Reports that a marked command has run, and that its reply follows. It precedes the command's changes, and names no
+ * key.
+ */
 export const RAN: readonly string[] = ['ran'];
 
 /** A marked command has found nothing, and its client is blocked. It names no key. */
@@ -22,7 +25,7 @@ export const WAITS: readonly string[] = ['waits'];
 /** A marked command has read the key, for a client that caches it. */
 export const READ: readonly string[] = ['read'];
 
-/** Whether it is one of these three, which concern only the server that has made the mark. */
+/** Whether the change is a `RAN`, `READ` or `WAITS` report. Reports concern only the server that made the mark. */
 export const isReport = ({ events: [event] }: KeyChange): boolean =>
   event === RAN[0] || event === READ[0] || event === WAITS[0];
 

@@ -8,6 +8,6 @@ export interface KeyRecord {
   readonly goesOn?: boolean;
   /** Milliseconds since 1970; undefined for a key that never expires. */
   readonly expiresAtMs: number | undefined;
-  /** In which it is; 0 if it is left out. */
+  /** Default: 0. */
   readonly database?: number;
 }

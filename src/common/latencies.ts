@@ -1,7 +1,7 @@
 /**
  * Counts how long commands took, in buckets that are each a fifth longer than the one before.
  *
- * Noting a time costs some nanoseconds, and quantiles are exact to a tenth.
+ * Recording a duration costs a few nanoseconds, and quantiles are accurate to 10 %.
  */
 const SHORTEST_MS = 0.03;
 const PER_DOUBLING = 4;

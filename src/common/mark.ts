@@ -1,14 +1,17 @@
 /**
- * A mark names one command of one client. While clients cache, their server marks commands, and the slave that runs one reports what
- * it has read and changed under that mark (protocol, M10).
+ * A mark identifies one command of one client. While client-side caching is in use, the client's server marks commands,
+ * and the slave that runs a command reports its reads and changes under that mark (protocol, M10).
  */
 import type { Brand } from './ids.ts';
 
-/** `server.client.number`, with `.R` behind it if the reads are tracked, or `.S` on what its script has done. */
+/**
+ * `server.client.number`. The suffix `.R` means that the reads are tracked; `.S` labels what the command's script has
+ * done.
+ */
 export type Mark = Brand<string, 'Mark'>;
 
 export interface Marked {
-  /** Differs between the servers that hear of a slave's changes, and between their starts. It has no dots. */
+  /** Identifies one start of one server, among all servers that receive a slave's changes. It contains no dots. */
   readonly server: string;
   readonly client: number;
   /** Rises with each command at that server. */
@@ -19,10 +22,10 @@ export interface Marked {
 const FORM = /^[\w-]{1,100}\.\d{1,16}\.\d{1,16}(?:\.[RS])?$/;
 
 export const markOf = ({ server, client, number, isTracked }: Marked): Mark =>
-  `${server}.${client}.${number}${isTracked ? '.R' : ''}` as Mark; // It has the form.
+  `${server}.${client}.${number}${isTracked ? '.R' : ''}` as Mark; // Matches `FORM`.
 
-/** Undefined if the text is none. */
-export const markIn = (text: string): Mark | undefined => (FORM.test(text) ? (text as Mark) : undefined); // It has the form.
+/** Undefined if the text is not a mark. */
+export const markIn = (text: string): Mark | undefined => (FORM.test(text) ? (text as Mark) : undefined); // Matches `FORM`.
 
 export function markedBy(mark: Mark): Marked {
   const [server = '', client, number] = mark.split('.');
@@ -32,7 +35,7 @@ export function markedBy(mark: Mark): Marked {
 export const isTracked = (mark: Mark): boolean => mark.endsWith('.R');
 
 /** The mark for what a script of the marked command does. */
-export const scriptMarkOf = (mark: Mark): Mark => `${isTracked(mark) ? mark.slice(0, -2) : mark}.S` as Mark; // It has the form.
+export const scriptMarkOf = (mark: Mark): Mark => `${isTracked(mark) ? mark.slice(0, -2) : mark}.S` as Mark; // Matches `FORM`.
 
 export const isScriptMark = (mark: Mark | undefined): boolean => mark?.endsWith('.S') === true;
 

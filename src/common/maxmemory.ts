@@ -38,32 +38,34 @@ export interface Lfu {
 
 export const LFU_PRESET: Lfu = { logFactor: 10, decayMinutes: 1 };
 
-/** What `CONFIG SET` names. */
+/** The values that a `CONFIG SET` changes. */
 export interface MaxmemoryChange {
   readonly bytes?: number | undefined;
   readonly policy?: Policy | undefined;
 }
 
-/** The options that a server was started with, as far as they differ from its settled ones. */
+/** The start options of a server that differ from its `SettledOptions`. */
 export interface MaxmemoryEdit extends MaxmemoryChange {
   /** As in `SettledOptions`. */
   readonly writtenAt?: number | undefined;
 }
 
-/** The options of a server that ask the cluster for nothing: their edit has counted, or CONFIG REWRITE has written them. */
+/**
+ * A server's options that request no change from the cluster: their edit was already applied, or CONFIG REWRITE wrote
+ * them.
+ */
 export interface SettledOptions {
   readonly options: Maxmemory;
   /** The version of the cluster's record at the server's last CONFIG REWRITE. Left out if there has been none. */
   readonly writtenAt?: number | undefined;
 }
 
-/** CONFIG REWRITE tells the coordination server of its machine before it replaces the file, and afterwards. */
+/** What CONFIG REWRITE tells the local coordination server before and after it replaces the config file. */
 export type RewriteStep =
   { readonly kind: 'writing' | 'written'; readonly settled: SettledOptions } | { readonly kind: 'failed' };
 
 export const NO_MAXMEMORY: Maxmemory = { bytes: 0, policy: 'noeviction' };
 
-/** What the options of a server say. */
 export const maxmemoryOf = (config: {
   readonly maxmemoryBytes: number;
   readonly maxmemoryPolicy: Policy;
@@ -102,7 +104,7 @@ const UNITS: Readonly<Record<string, bigint>> = {
   gb: 1n << 30n,
 };
 
-/** The bytes of a memory value of Redis, such as `100mb`. As there, no digits are 0. */
+/** Parses a Redis memory value, such as `100mb`, into bytes. As in Redis, a value without digits is 0. */
 export function memoryValueOf(text: string): bigint | undefined {
   const found = /^(\d{0,20})([kmg]?b?)$/i.exec(text);
   if (found === null) return undefined;

@@ -1,5 +1,6 @@
 /**
- * How far a cluster has come with a move from or to another server. It is in the journal, and all servers hear of it with the users.
+ * The progress of a move from or to another server. The state is in the journal, and is sent to all servers together
+ * with the ACL users.
  *
  *            BEGIN             OPEN        END
  *     none ────────► checking ──────► in ──────► ended ◄────── out ◄──────── none
@@ -11,8 +12,8 @@
  *                             END
  *
  * Invariants (protocol T1)
- *   1. Until it is `ended` or `given-up`, clients' writes are refused.
- *   2. Keys are deleted only after `in`, which begins when the cluster had none although clients could not write.
+ *   1. Clients' writes are refused until the move is `ended` or `given-up`.
+ *   2. Keys are deleted only after `in`, which begins once the cluster is found empty with clients' writes refused.
  *   3. A step that is repeated or late never takes a move back, and never changes another one.
  */
 import { isName, NAME_WANTED } from './ids.ts';
@@ -51,10 +52,10 @@ export function moveChangeIn([word = '', ...ids]: readonly string[]): MoveChange
 export const isUnderWay = (one: Move | undefined): one is Move =>
   one !== undefined && one.stage !== 'ended' && one.stage !== 'given-up';
 
-/** While data comes in, the source says when a key has expired (protocol T2). */
+/** Whether expired keys are kept: while data moves in, the source decides when a key has expired (protocol T2). */
 export const keepsExpired = (one: Move | undefined): boolean => isUnderWay(one) && one.stage !== 'out';
 
-/** For each step, the stage that follows each stage of the same move. At other stages it is refused. */
+/** For each step, maps a move's current stage to its next one. At stages that are not listed, the step is refused. */
 const NEXT: Readonly<Record<MoveChange['step'], Partial<Record<MoveStage, MoveStage>>>> = {
   begin: { checking: 'checking', in: 'in', emptying: 'emptying' },
   open: { checking: 'in', emptying: 'in', in: 'in' },
@@ -113,11 +114,11 @@ export const readOnlyDuring = ({ stage }: Move): Failure =>
       : "READONLY You can't write against this cluster until the move into it is cut over.",
   );
 
-/** The error of a batch in which a command has failed. `index`: from 0. */
+/** The error of a batch in which a command has failed. `index` counts from 0. */
 export const failedInBatch = (index: number, error: string): Failure =>
   new Failure(`ERR command ${index} of the batch failed: ${error}`);
 
-/** Undefined for any other error. */
+/** Parses the error of `failedInBatch`. Undefined for any other error. */
 export function failureInBatch(
   error: string,
 ): { readonly index: number; readonly error: string } | undefined {

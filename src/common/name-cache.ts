@@ -6,23 +6,23 @@
  */
 import type { Clock } from './runner.ts';
 
-/** An answer from a working DNS comes within this time. A server's dial waits no longer, if it has an older one. */
+/** A working DNS answers within this time. A server's dial waits no longer if it has a cached answer. */
 const PATIENCE_MS = 100;
 
 /** How often servers look up the names of their peers. */
 export const REFRESH_MS = 10_000;
 
-/** A client uses an address without DNS only for so long after it was last given, or in use. */
+/** How long a client may fall back on a cached address, after DNS last returned it or a connection last used it. */
 const CLIENTS_AGE_MS_MAX = 300_000;
 
 const SLOW_MS = 1_000;
 
-/** For so long after a server was reached at a former address, the answer of DNS is reported as wrong. */
+/** How long the DNS answer is reported as wrong after a server was reached at a former address. */
 const WRONG_MS = 30_000;
 
 const NAMES_MAX = 4_096;
 
-/** `wrong`: its server answers at an earlier address, and not at the present one. */
+/** `wrong` means that the server answers at an earlier address, and not at the one that DNS returns. */
 export const NAME_TROUBLES = ['slow', 'unresolved', 'wrong'] as const;
 export type NameTrouble = (typeof NAME_TROUBLES)[number];
 
@@ -38,17 +38,17 @@ export interface NameDeps extends Pick<Clock, 'now' | 'after'> {
 }
 
 interface Entry {
-  /** The last that DNS has given. */
+  /** The latest DNS answer. */
   answer: readonly string[];
-  /** Where its server was last reached. */
+  /** The address at which the named server was last reached. */
   good: string | undefined;
-  /** Where somebody has accepted a connection without showing that it is this server. The latest comes last. */
+  /** Addresses that accepted a connection, but did not prove to be the named server. The latest comes last. */
   refused: readonly string[];
   wrongUntil: number;
   /** When DNS has last given an answer, or a connection was last open. */
   confirmedAt: number;
   trouble: 'slow' | 'unresolved' | undefined;
-  /** Of the last lookup. */
+  /** The error of the last lookup. */
   error: Error | undefined;
   running: { readonly since: number; readonly waiting: Set<() => void> } | undefined;
 }
@@ -66,7 +66,9 @@ export class NameCache {
     this.#deps = deps;
   }
 
-  /** Gives the addresses in the order in which to try them; at once if it can. It fails only if none is known. */
+  /**
+   * Passes the addresses to `done` in the order in which to try them, at once if possible. Fails only if none is known.
+   */
   resolve(
     name: string,
     done: (found: Found) => void,
@@ -89,7 +91,7 @@ export class NameCache {
     running.waiting.add(answer);
   }
 
-  /** Looks it up, unless that is under way. */
+  /** Starts a lookup, unless one is under way. */
   refresh(name: string): void {
     this.#lookUp(name, this.#entryOf(name));
   }
@@ -118,7 +120,9 @@ export class NameCache {
     this.#deps.onChange();
   }
 
-  /** A connection to that name is open at this address, or was until now. That does not show who has accepted it. */
+  /**
+   * Records that a connection to `name` is open at this address, or was until now. This does not prove who accepted it.
+   */
   noteOpen(name: string, address: string): void {
     const entry = this.#entries.get(name);
     if (entry?.answer.includes(address) !== true) return;
@@ -126,7 +130,7 @@ export class NameCache {
     if (entry.good === undefined) this.noteReached(name, address);
   }
 
-  /** The server that has this name has shown who it is at this address. */
+  /** Records that the named server has proved its identity at this address. */
   noteReached(name: string, address: string): void {
     const entry = this.#entries.get(name);
     if (entry === undefined) return;
@@ -138,8 +142,8 @@ export class NameCache {
   }
 
   /**
-   * A server of this cluster has answered at this address, without saying which one it is. It is taken for the one with this name,
-   * unless another one was last reached there. Returns whether it is.
+   * Records that an unidentified server of this cluster has answered at this address. It is assumed to be the named
+   * server, unless another server was last reached there. Returns whether it was so assumed.
    */
   noteAnswered(name: string, address: string): boolean {
     const isOurs = this.#entries.get(name)?.good === address;
@@ -148,7 +152,10 @@ export class NameCache {
     return true;
   }
 
-  /** Whoever has accepted a connection at this address has not shown that it has this name. The others are tried first from now on. */
+  /**
+   * Records that the peer at this address did not prove to be the named server. Other addresses are tried first from
+   * now on.
+   */
   noteRefused(name: string, address: string): void {
     const entry = this.#entries.get(name);
     if (entry === undefined) return;
@@ -163,7 +170,7 @@ export class NameCache {
     return untried.length > 1 && untried.includes(address);
   }
 
-  /** Without a lookup. */
+  /** The known addresses, best first, without a lookup. */
   addressesOf(name: string): readonly string[] {
     const refused = this.#entries.get(name)?.refused ?? [];
     return this.#likeliestFirst(name).toSorted((a, b) => refused.indexOf(a) - refused.indexOf(b));
@@ -174,7 +181,8 @@ export class NameCache {
     if (good === undefined) return answer;
     const others = answer.filter((address) => address !== good);
     if (others.length < answer.length) return [good, ...others];
-    // As among pods, an address may have passed to another server. That one refuses the greeting, but costs a redial.
+    // An address may have passed to another server, as happens among pods. That server refuses the greeting, which
+    // costs a redial.
     if (!this.holdsOn || this.#isOfOther(name, [good])) return answer;
     return this.#isOfOther(name, answer) ? [good, ...answer] : [...answer, good];
   }
@@ -186,7 +194,7 @@ export class NameCache {
     return false;
   }
 
-  /** The last answer of DNS in this start. */
+  /** The latest DNS answer since this process started. */
   answerOf(name: string): readonly string[] {
     const { answer = [], confirmedAt = -Infinity } = this.#entries.get(name) ?? {};
     return confirmedAt === -Infinity ? [] : answer;
@@ -213,7 +221,7 @@ export class NameCache {
     return entry.trouble ?? (now < entry.wrongUntil ? 'wrong' : undefined);
   }
 
-  /** The map is in the order of use. */
+  /** Finds or creates an entry. The map is kept in LRU order. */
   #entryOf(name: string): Entry {
     const entries = this.#entries;
     const never = { wrongUntil: -Infinity, confirmedAt: -Infinity };

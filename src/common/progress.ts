@@ -2,28 +2,28 @@
  * Tells work that takes long from a hang (protocol, B1). A loop whose length grows with the data notes progress, and a slave's
  * heartbeat worker reads the count while the main thread is still in that loop. It also reads which command is at work (B4).
  *
- * Work in proportion to the size of a command needs no notes: the command brings an allowance of time for it.
+ * Work in proportion to a command's size need not note progress: each command gets a time allowance for that.
  *
- * Nothing in the main thread acts on any of this, so a machine that notes progress stays deterministic.
+ * Nothing in the main thread acts on any of this, so a state machine that notes progress stays deterministic.
  */
 
 const COUNT = 0;
 const COMMAND = 1;
 const ALLOWANCE = 2;
 
-/** An even number, since they share their memory with fields of 64 bits. */
+/** An even number, since the cells share their memory with 64-bit fields. */
 export const PROGRESS_CELLS = 4;
 
 /** Several times what it takes to parse, copy or compare a word and a byte. The largest command is allowed 15 s. */
 const MS_A_WORD = 0.005;
 const MS_A_BYTE = 0.000_02;
 
-/** Together these are less than a millisecond. */
+/** A command below both limits would get less than a millisecond of allowance. */
 const SHORT = { words: 100, bytes: 25_000 };
 
 const plusLength = (sum: number, { length }: Buffer): number => sum + length;
 
-/** One thread writes them, and a reader may see them a moment late. So they need no atomic operations. */
+/** The cells need no atomic operations: only one thread writes them, and a reader may see them a moment late. */
 let cells: Uint32Array = new Uint32Array(PROGRESS_CELLS);
 
 /** Some bounded piece of work is done, such as a command, a page or an element. It costs about a nanosecond. */
@@ -31,16 +31,16 @@ export function noteProgress(): void {
   cells[COUNT] = (cells[COUNT] ?? 0) + 1;
 }
 
-/** The command with this fingerprint is evaluated from now on; 0: none is. */
+/** Records the fingerprint of the command that is now being evaluated, or 0 for none. */
 export function noteCommand(fingerprint: number): void {
   cells[COMMAND] = fingerprint;
   noteProgress();
 }
 
-/** This command is handled in the present turn of the loop. */
+/** Grants the time allowance for a command that is handled in this event-loop turn. */
 export function noteSize(args: readonly Buffer[]): void {
   const bytes = args.reduce(plusLength, 0);
-  // Each command comes here, and a fraction may be allocated.
+  // A fast path: every command passes here, and computing a fraction may allocate a heap number.
   if (args.length < SHORT.words && bytes < SHORT.bytes) return;
   const ms = args.length * MS_A_WORD + bytes * MS_A_BYTE;
   if (ms >= 1) cells[ALLOWANCE] = Math.max(ms, cells[ALLOWANCE] ?? 0);
@@ -51,7 +51,7 @@ export function noteTurn(): void {
   cells[ALLOWANCE] = 0;
 }
 
-/** From now on progress is noted there, where another thread can see it. */
+/** Notes progress in `shared` from now on, where another thread can see it. */
 export function noteProgressIn(shared: Uint32Array): void {
   cells = shared;
 }

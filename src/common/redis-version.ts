@@ -4,7 +4,7 @@
  */
 export const REDIS_VERSION = '7.4.0';
 
-/** A byte for each part. */
+/** The version as a number, with one byte each for major, minor and patch. */
 export const REDIS_VERSION_NUMBER = REDIS_VERSION.split('.').reduce(
   (number, part) => number * 256 + Number(part),
   0,

@@ -6,7 +6,7 @@ export const REPLICATIONS = ['successor', 'chain', 'two-phase', 'raft'] as const
 
 export type Replication = (typeof REPLICATIONS)[number];
 
-/** Every question about a protocol that is asked where the protocol itself is not at hand. */
+/** The properties of a replication protocol that code outside its implementation needs. */
 export interface Traits {
   /** Whether every member of a partition can answer reads that are as strong as the owner's. */
   readonly isReadAnywhere: boolean;
@@ -14,14 +14,14 @@ export interface Traits {
   readonly isServedAnywhere: boolean;
   /** Whether all slaves that hold a key vote on its writes, so that one of them can veto these. */
   readonly isVotedOn: boolean;
-  /** Whether a write is done when a majority of the members has it. With the others, all must have it. */
+  /** Whether a write is done when a majority of the members has it. Otherwise all must have it. */
   readonly isMajorityEnough: boolean;
   /**
-   * Whether the members of a partition elect its owner, count its epochs, and change their list themselves. With the
-   * others the coordination server does all that.
+   * Whether the members of a partition elect its owner, count its epochs, and change their list themselves. Otherwise
+   * the coordination server does all that.
    */
   readonly isSelfGoverned: boolean;
-  /** Whether live slaves keep what they hold of a forfeited partition. With the others it starts again empty. */
+  /** Whether live slaves keep what they hold of a forfeited partition. Otherwise it starts again empty. */
   readonly isKeptWhenForfeited: boolean;
 }
 
@@ -60,7 +60,7 @@ export const traits: Readonly<Record<Replication, Traits>> = {
   },
 };
 
-/** How many replicas surely have a write that was acknowledged, of a partition with so many members. */
+/** How many followers are sure to have an acknowledged write, given the partition's number of members. */
 export const replicasWith = (replication: Replication, members: number): number =>
   // A majority, less the owner.
   traits[replication].isMajorityEnough ? Math.floor(members / 2) : members - 1;

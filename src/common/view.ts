@@ -30,9 +30,7 @@ export interface Configuration {
   readonly epoch: Epoch;
   /** `members[0]` is the owner; the others hold replicas, in ring order. */
   readonly members: readonly Member[];
-  /**
-   * The nonce of the start of the owner that was made the owner. After a restart it needs a new epoch (protocol F5).
-   */
+  /** The boot nonce that the owner had when it was made owner. After a restart it needs a new epoch (protocol F5). */
   readonly ownerNonce: string;
   /**
    * The epoch under which the partition was forfeited and started again, empty. Older data no longer counts (protocol
@@ -41,13 +39,22 @@ export interface Configuration {
   readonly since?: Epoch;
 }
 
-/** More elections than a partition will ever have. Where members elect their owner, a forfeit goes on from a multiple. */
+/**
+ * More elections than a partition will ever have. Where members elect their owner, a forfeit raises the epoch to a
+ * multiple of this.
+ */
 export const ELECTIONS_MAX = 2 ** 32;
 
-/** A forced quorum goes on from a multiple of the step, and at least from the first. No other cluster comes so far (J13). */
+/**
+ * A forced quorum raises the epoch to a multiple of `step`, and at least to `first`, which no cluster reaches otherwise
+ * (J13).
+ */
 const FORCED = { first: 2 ** 44, step: 2 ** 16, stepsMin: 16, secondsMax: 2 ** 32 - 2 ** 20 };
 
-/** Beyond what lost voters have given out. By the clock it is also beyond what another forced quorum has. */
+/**
+ * The epoch after a forced quorum. It exceeds any epoch that the lost voters have used and, being derived from the
+ * clock, those of an earlier forced quorum.
+ */
 export function forcedEpochAfter(last: number, wallMs: number): number {
   const { first, step, stepsMin, secondsMax } = FORCED;
   const seconds = Math.min(secondsMax, Math.floor(wallMs / 1_000));
@@ -58,7 +65,7 @@ export function forcedEpochAfter(last: number, wallMs: number): number {
 export const forcedAtOf = (epoch: number): number | undefined =>
   epoch < FORCED.first ? undefined : 1_000 * Math.floor(epoch / FORCED.step);
 
-/** It changes when committed entries may have been lost: by a forfeit, or by a forced quorum. */
+/** A number that changes whenever committed entries may have been lost: by a forfeit, or by a forced quorum. */
 export const lossEpochOf = ({ epoch, since }: Configuration): number =>
   Math.max(since ?? 0, epoch - (epoch % (epoch < FORCED.first ? ELECTIONS_MAX : FORCED.step)));
 
@@ -84,12 +91,15 @@ export interface SlaveRecord {
    * Slaves in the same zone may fail together. Undefined, as in journals from before there were zones: no zone is set.
    */
   readonly zone?: string | undefined;
-  /** Where every slave is a gateway: it is higher for those that have started or returned later. Undefined counts as 0. */
+  /**
+   * The order in which slaves started or returned; later is higher. Used where every slave is a gateway. Undefined
+   * counts as 0.
+   */
   readonly arrival?: number | undefined;
-  /** Undefined, as from earlier versions: it is not known. */
+  /** Undefined if unknown, as with earlier versions. */
   readonly durability?: 'fsync' | 'os' | 'memory' | undefined;
   readonly stage: Stage;
-  /** Undefined: nothing is known against its machine. */
+  /** Undefined if the slave's machine has no known problem. */
   readonly sick?: Sickness | undefined;
   /** An operator has forgotten this dead member. No fence waits for it, and it leaves the list when it holds nothing (F11). */
   readonly isGivenUp?: boolean | undefined;
@@ -105,7 +115,10 @@ export interface ClusterSettings {
   /** How many slaves hold each key, the owner included. 0 means 'all', because `Infinity` cannot be encoded. */
   readonly replicas: number;
   readonly minCopies: number;
-  /** No partition goes on with fewer members (protocol F9). It may come into force later, and is only due until then. */
+  /**
+   * No partition goes on with fewer members (protocol F9). Until this minimum is in force, it is kept in
+   * `membersMinDue`.
+   */
   readonly membersMin?: number | undefined;
   readonly membersMinDue?: number | undefined;
   readonly tokens: number;
@@ -117,11 +130,13 @@ export interface ClusterSettings {
   readonly requestTimeoutMs: number;
   /** How many databases clients can use. Left out by coordination servers from before there were several. */
   readonly databases?: number | undefined;
-  /** The same if it is above 256, which earlier versions do not accept in `databases`. */
+  /** The number of databases if it is above 256, which earlier versions do not accept in `databases`. */
   readonly manyDatabases?: number | undefined;
-  /** The processor time that a script or a transaction may use. Left out: it follows `busy-reply-threshold`. */
+  /**
+   * The processor time that a script or a transaction may use. By default it is derived from `busy-reply-threshold`.
+   */
   readonly scriptTimeLimitMs?: number | undefined;
-  /** Left out: `undo`. */
+  /** Default: `undo`. */
   readonly scriptErrors?: ScriptErrors | undefined;
 }
 
@@ -144,7 +159,7 @@ export interface View {
   /** The highest epoch that the journal has given out for anything in this view. */
   readonly epoch: Epoch;
   readonly settings: ClusterSettings;
-  /** What all its servers can (`feature-version.ts`). */
+  /** The feature version that all servers support (`feature-version.ts`). */
   readonly level?: number;
   readonly slaves: ReadonlyMap<SlaveId, SlaveRecord>;
   /** Indexed by partition. */
@@ -173,7 +188,7 @@ export interface WireView {
 export interface ViewChange {
   readonly epoch: Epoch;
   readonly level?: number;
-  /** The one setting that changes under a leader. */
+  /** The only setting that can change while the leader stays the same. */
   readonly membersMin?: number | undefined;
   readonly slaves: readonly SlaveRecord[];
   readonly gone: readonly SlaveId[];
@@ -194,11 +209,11 @@ export const wireOf = ({ clusterId: _, ...view }: View): WireView => ({
   slaves: [...view.slaves.values()],
 });
 
-/** Whether its partitions have been given out. */
+/** Whether the cluster's partitions have been assigned to slaves. */
 export const isFounded = ({ configurations }: Pick<View, 'configurations'>): boolean =>
   configurations.some(({ epoch: number }) => number > 0);
 
-/** Both are of one cluster. What has not changed is the same object in both. */
+/** Compares two views of one cluster. Unchanged parts must be the same object in both. */
 export const changeBetween = (before: View, after: View): ViewChange => ({
   epoch: after.epoch,
   ...(after.level && { level: after.level }),

@@ -16,11 +16,11 @@ import type { Clock } from './runner.ts';
 import { after, FOREVER, type Instant, LONG_AGO } from './time.ts';
 
 export interface WaveLimits {
-  /** Fewer clients save too little to wait for each other. */
+  /** The minimum number of members. Fewer clients save too little by waiting for each other. */
   readonly membersMin: number;
-  /** A prompt return adds one to a client's score, up to twice this. From this score on, it is a member. */
+  /** The score from which a client is a member. Each prompt return adds one, up to twice this value. */
   readonly memberScore: number;
-  /** A return is prompt if the time from one write to the next is at most so many times what the first one took. */
+  /** A return is prompt if the time between two writes is at most this multiple of the first write's latency. */
   readonly roundTripFactor: number;
 }
 
@@ -29,7 +29,7 @@ const WAVE_LIMITS: WaveLimits = { membersMin: 8, memberScore: 8, roundTripFactor
 /** A wave with this many writes is released at once, since they are worth a commit of their own. */
 export const WAVE_WRITES_MAX = 128;
 
-/** No write is held for longer. */
+/** The longest time that a write is held. */
 const HELD_MS_MAX = 20;
 
 /** A wave expects at most this many members back. More clients fill their commits without waiting. */
@@ -45,14 +45,17 @@ export interface WaveOptions {
 
 /** What is remembered of one client's writes. */
 export class Writer {
-  /** How many of them are not answered. */
+  /** The number of unanswered writes. */
   open = 0;
   isHeld = false;
-  /** Whether the present wave waits for it. */
+  /** Whether the current wave waits for this client. */
   isExpected = false;
   score = 0;
   sentAt = LONG_AGO;
-  /** From the last write that was sent on to its answer, and from the one before that to the arrival of the last. */
+  /**
+   * `tookMs` runs from sending the last write to its answer; `roundTripMs` from sending the write before to the arrival
+   * of the last.
+   */
   tookMs = 0;
   roundTripMs = 0;
 }
@@ -64,9 +67,9 @@ export class Wave {
   #held: Writer[] = [];
   /** The members that were released and are not back. */
   readonly #away = new Set<Writer>();
-  /** The earliest among the held writes. */
+  /** The earliest deadline of the held writes. */
   #deadline = FOREVER;
-  /** How many of those that are away should be back by then. Undefined: they must be counted. */
+  /** How many of the members in `#away` should be back by the deadline. Undefined if they must be recounted. */
   #expected: number | undefined;
   #cancelTimer: (() => void) | undefined;
 
@@ -115,7 +118,7 @@ export class Wave {
     return true;
   }
 
-  /** Also forgets those that have been away for two of their round trips. */
+  /** Also forgets members that have been away for two of their round trips. */
   #countExpected(now: Instant): number {
     let count = 0;
     for (const writer of this.#away) {

@@ -1,8 +1,8 @@
 /**
- * A slave's wall clock: its own (`steady-wall.ts`), unless the other slaves contradict that. Then the coordination server tells
- * it their time, which goes on by the monotonic clock (protocol U7).
+ * A slave's wall clock: its own (`steady-wall.ts`), unless the other slaves' clocks contradict it. Then the
+ * coordination server sends their time, which the slave advances by its monotonic clock (protocol U7).
  *
- * What is told is late by the time that the message took, so it costs no key its life.
+ * The received time lags by the message's delay, so it never expires a key early.
  */
 import type { HealthReport } from '../message/health.ts';
 import { type Stamp, stamp } from '../time.ts';
@@ -12,7 +12,7 @@ import { SteadyWall } from './steady-wall.ts';
 export class ClusterWall {
   readonly #clocks: Clocks;
   readonly #own: SteadyWall;
-  /** How far the others' time is ahead of the monotonic clock, while that time counts. */
+  /** How far the other slaves' time is ahead of the monotonic clock. Undefined while the slave uses its own clock. */
   #leadMs: number | undefined;
 
   constructor(clocks: Clocks) {
@@ -25,7 +25,7 @@ export class ClusterWall {
     return stamp(Math.floor(this.#clocks.monotonic() + this.#leadMs));
   }
 
-  /** `wallMs`: the time of the others. Undefined: this machine's clock is believed. */
+  /** Adopts the other slaves' time, or returns to this machine's clock if `wallMs` is undefined. */
   follow(wallMs: number | undefined): void {
     this.#leadMs = wallMs === undefined ? undefined : wallMs - this.#clocks.monotonic();
   }

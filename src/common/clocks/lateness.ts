@@ -21,7 +21,7 @@ interface Spell {
   readonly at: Instant;
 }
 
-/** The two longest delays of each, the longer first. */
+/** The two longest delays of each party, the longer first. */
 export type Lateness = Map<Party, readonly Spell[]>;
 
 /** Shorter delays are normal on a quiet machine, too. */
@@ -41,13 +41,16 @@ export function noteLate(lateness: Lateness, party: Party, ms: number, now: Inst
   lateness.set(party, spells.slice(0, 2));
 }
 
-/** Notes the delays that amount to this slack, so that it fades as they would. */
+/** Records a slack as the delays that would cause it, so that it decays as they would. */
 export function noteSlack(lateness: Lateness, slackMs: number, now: Instant): void {
   noteLate(lateness, OURSELVES, slackMs / SLACK_PER_LATENESS, now);
   noteLate(lateness, OURSELVES, slackMs / SLACK_PER_LATENESS, now);
 }
 
-/** How much longer than a window this slave may be silent. Without a slave: how much longer any answer may take. */
+/**
+ * How much longer than the failure timeout this slave may be silent. Without a slave: how much longer any answer may
+ * take.
+ */
 export function slackOf(lateness: Lateness, now: Instant, slave?: SlaveId): number {
   let worst = 0;
   let second = 0;

@@ -41,8 +41,8 @@ const LOOK_MS_MAX = 1;
 const LOOKS_MAX = 10;
 
 /**
- * Differences add up for this long at least, and for twice as long at most. So several short sleeps during a lease are noticed,
- * and clock drift does not add up.
+ * Differences between the clocks accumulate for one to two of these periods. So several short sleeps during a lease are
+ * noticed, and clock drift does not add up.
  */
 const BASELINE_MS = 1_000;
 
@@ -60,7 +60,10 @@ export class SleepDetector {
   /** The next baseline. */
   #later: Reading;
   #uptimeReadAt: number;
-  /** The last look at the clocks: they are read for each command, so no object is made for it. */
+  /**
+   * The latest reading of the clocks. It is taken for each command, so it is kept in plain fields to avoid an
+   * allocation.
+   */
   #monotonic = 0;
   #wall = 0;
 

@@ -1,5 +1,5 @@
 /**
- * The wall clock, without the times that it was ahead by mistake: keys expire by it.
+ * The clock by which keys expire: the wall clock, ignoring brief jumps forward.
  *
  * Somebody sets a machine's clock an hour ahead, and back again after some seconds. A slave that had believed it would have
  * removed all keys with less than an hour to live. So a step ahead is believed only after it has lasted for a minute, and
@@ -9,19 +9,19 @@
  *                       ───────┘      └───────────────────
  *      steady           ──────────────────────────────────
  *
- * A step back costs no key its life, so it is believed at once. If the clock returns within a minute, that is believed at
- * once, too. A machine that was suspended makes no step: the time since boot went on as well.
+ * A step back expires no key early, so it is believed at once. If the clock returns within a minute, that is believed
+ * at once, too. A suspension of the machine does not count as a step, because the time since boot advances as well.
  */
 import type { Clocks } from './sleep-detector.ts';
 import { type Stamp, stamp } from '../time.ts';
 
-/** Smaller steps are believed at once: this is how programs that keep clocks right correct them. */
+/** Smaller steps are believed at once: time daemons correct clocks by such steps. */
 const STEP_MS = 1_000;
 
 /** How long a step ahead must last, and for how long the time before a step back is remembered. */
 const SETTLING_MS = 60_000;
 
-/** How far the wall clock is ahead of the monotonic one, and since when by the latter. */
+/** How far the wall clock is ahead of the monotonic clock, and since which monotonic time. */
 interface Lead {
   readonly ms: number;
   readonly since: number;
@@ -29,13 +29,13 @@ interface Lead {
 
 export class SteadyWall {
   readonly #clocks: Clocks;
-  /** What is believed. */
+  /** The lead that is currently believed. */
   #leadMs: number;
-  /** What was believed before the last step back. */
+  /** The lead that was believed before the last step back. */
   #before: Lead | undefined;
   /** A step ahead that is not believed yet. */
   #doubted: Lead | undefined;
-  /** How long the machine had slept when that was last looked at. */
+  /** How long the machine had been suspended in total, at the last check. */
   #sleptMs: number;
 
   constructor(clocks: Clocks) {
@@ -64,7 +64,7 @@ export class SteadyWall {
     if (isSame(this.#before, lead) && isRecent(this.#before, lead)) return true;
     if (isSame(this.#doubted, lead)) return !isRecent(this.#doubted, lead);
     this.#doubted = lead;
-    // The time since boot is read from a file, so only now.
+    // Reading the time since boot opens a file, so it is done only after a step ahead.
     const slept = this.#sleepMs() - this.#sleptMs;
     this.#sleptMs += slept;
     this.#leadMs += slept;

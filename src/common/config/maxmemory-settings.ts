@@ -1,4 +1,4 @@
-/** The bound on the data, with the names of Redis. */
+/** The settings that limit the size of the data, named as in Redis. */
 import { NO_MAXMEMORY, POLICIES } from '../maxmemory.ts';
 import type { Settings } from './setting.ts';
 

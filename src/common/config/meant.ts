@@ -1,13 +1,13 @@
 /**
- * What a person means by the text of an option, a variable or a value in a file, and which variables nobody has typed.
+ * Cleans up the text of an option, a variable or a value in a file, and recognizes variables that the platform has set.
  *
  *     PIAZZA_HTTP_PORT=' 7080 '               7080
  *     PIAZZA_ID="s1"                          s1: docker run --env-file keeps quotes, and a CR at the end
  *     PIAZZA_PORT=tcp://10.96.0.12:7000       nothing: Kubernetes sets it for a Service named piazza
  *
- * A password is taken as it is, except for a line break at its end. A path, too, if there is a file or a directory of exactly this
- * name. An empty text is not the same as none: it often comes from a script that has not found a password or a directory, and
- * then the default would be wrong.
+ * A password is taken as it is, except for a line break at its end. A path is taken as it is if a file or a directory
+ * has exactly this name. An empty text does not select the default: it often comes from a script that has failed to
+ * find a password or a directory, and then the default would be wrong.
  */
 import type { Setting } from './setting.ts';
 
@@ -22,7 +22,7 @@ export function meant(setting: Setting, text: string, exists: Exists): string {
 
 const withoutQuotes = (text: string): string => /^(["'])(.*)\1$/.exec(text)?.[2]?.trim() ?? text;
 
-/** Whether a variable is one of those that describe a service of this name, or a linked container, to the others beside it. */
+/** Whether Kubernetes or Docker has set this variable, to describe a service or a linked container. */
 export const isFromPlatform = (name: string, value: string): boolean =>
   PLATFORM_NAMES.test(name) ||
   (name.endsWith('_PORT') && PLATFORM_ADDRESS.test(value)) ||

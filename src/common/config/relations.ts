@@ -62,7 +62,7 @@ const PARTITIONS_PER_SLAVE = 16;
 
 const PEER_DISTANCE = 10_000;
 
-/** How many replicas there may be where a majority decides. With more, a write would cost too many messages. */
+/** The allowed number of replicas for quorum replication. With more, a write would cost too many messages. */
 const REPLICAS = { least: 3, most: 7 };
 
 const isMajorityPossible = (replicas: number | 'all'): boolean =>
@@ -146,7 +146,7 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   },
   {
     kind: 'warning',
-    // Who chooses one partition wants all keys at one slave.
+    // A single partition is deliberate: it keeps all keys at one slave.
     holds: ({ partitions, withSlaves }) =>
       withSlaves < 2 || partitions === 1 || partitions >= PARTITIONS_PER_SLAVE * withSlaves,
     otherwise: ({ partitions, withSlaves }) =>
@@ -215,7 +215,7 @@ function portsOfCoordination(config: CoordinationConfig): readonly PortOption[] 
   return ports;
 }
 
-/** The ports of the slaves that this server starts. 0: chosen by the system, as this server's own. */
+/** The ports of the slaves that this server starts. 0 lets the system choose, as when this server's own port is 0. */
 export function slavePortsOf({ port, withSlaves, slavePorts }: CoordinationConfig): readonly number[] {
   if (slavePorts !== undefined && slavePorts !== '0') return portsOf(slavePorts) ?? [];
   return Array.from({ length: withSlaves }, (_, index) => {

@@ -39,13 +39,16 @@ import {
 import { parseValue } from './value.ts';
 
 export interface Sources {
-  /** From the option without its dashes to its value, or to all its values if it was repeated. */
+  /** Maps each option, without its dashes, to its value, or to all its values if it was repeated. */
   readonly commandLine: Readonly<Record<string, string | readonly string[]>>;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly file?: { readonly name: string; readonly text: string };
-  /** From the option to its value in a `redis.conf`. */
+  /** Maps each option to its value in a `redis.conf`. */
   readonly lines?: ReadonlyMap<string, FoundValue>;
-  /** Whether there is a file or a directory of exactly this name. Without it, there is none with blanks at the edge of its name. */
+  /**
+   * Tells whether a file or a directory has exactly this name. If omitted, blanks and quotes around a path are always
+   * stripped.
+   */
   readonly exists?: Exists;
 }
 
@@ -107,7 +110,7 @@ export interface FoundValue {
   readonly place: string;
 }
 
-/** What the first source that has the setting says, under each of its names. */
+/** The values given for a setting and its alias, from the first source that has any. */
 function lookUp(setting: Setting, sources: Sources, file: Content | undefined): readonly FoundValue[] {
   const readers = [
     (option: string) => onCommandLine(setting, option, sources),

@@ -14,11 +14,11 @@ export { coordinationSettings, slaveSettings };
 
 export type ServerConfig = ConfigOf<typeof serverSettings>;
 
-/** No options: they follow from those of `piazza-server`. */
+/** Settings that have no option, because `piazza-server` derives them from its own. */
 interface Derived {
-  /** Protocol F9. */
+  /** The minimum number of members of a partition (protocol F9). */
   readonly membersMin?: number | undefined;
-  /** The option that sets the ports for peers and reads, if they have none of their own. For messages. */
+  /** The option that error messages name for the peer and read ports, if these have no options of their own. */
   readonly portsOption?: string;
 }
 

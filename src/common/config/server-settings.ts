@@ -1,4 +1,7 @@
-/** The settings of `piazza-server`. Most are those of its two parts; `server/parts.ts` gives each what it needs. */
+/**
+ * The settings of `piazza-server`. Most belong to its slave or its coordination server; `server/parts.ts` distributes
+ * them.
+ */
 import { PORT_MAX } from '../address.ts';
 import { coordinationSettings } from './coordination-settings.ts';
 import { dashboardSettings } from './dashboard-settings.ts';

@@ -57,7 +57,7 @@ export interface IntegerSetting extends Common {
   readonly max: number;
   readonly unit?: 'ms' | 'bytes';
   readonly powerOfTwo?: true;
-  /** Bytes, also with the units of Redis: `100mb`. */
+  /** The value is in bytes, and may have a Redis unit: `100mb`. */
   readonly isMemoryValue?: true;
 }
 

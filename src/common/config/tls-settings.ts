@@ -1,13 +1,15 @@
 /** How the connections of clients are encrypted: the settings are the same for both servers. */
 import type { Settings } from './setting.ts';
 
-/** What only the directives of Redis say, at `piazza-server`. None of it concerns the connections between servers. */
+/**
+ * TLS settings that exist only as Redis directives of `piazza-server`. They do not affect connections between servers.
+ */
 export interface TlsRules {
-  /** That of the private key. */
+  /** The passphrase of the private key. */
   readonly passphrase?: string | undefined;
-  /** Such as `TLSv1.2 TLSv1.3`. */
+  /** The allowed versions, such as `TLSv1.2 TLSv1.3`. */
   readonly protocols?: string | undefined;
-  /** For TLS 1.2 and for TLS 1.3, as OpenSSL takes them. */
+  /** `ciphers` is for TLS 1.2 and `ciphersuites` for TLS 1.3, both in OpenSSL's syntax. */
   readonly ciphers?: string | undefined;
   readonly ciphersuites?: string | undefined;
   /** Clients have a Unix socket, and cannot use TCP at all. */

@@ -150,7 +150,7 @@ function itemParser(setting: ListSetting): (text: string) => Address | string | 
   return setting.isAsRedis === true ? parseRedisAddress : parseAddress;
 }
 
-/** With a single colon, what follows it was meant as a port. */
+/** Parses a host without a port. Text with a single colon is rejected, because it was meant as `host:port`. */
 function hostAlone(text: string): Address | undefined {
   const host = text.replace(/^\[(.*)\]$/, '$1');
   return isHost(host) && host.split(':').length !== 2 ? { host, port: 0 } : undefined;

@@ -1,4 +1,4 @@
-/** The zone of a server of any kind. Its second name is Valkey's. */
+/** The zone setting of all servers. Its alias is Valkey's name for it. */
 import type { Setting } from './setting.ts';
 
 export const zoneSetting = {

@@ -12,7 +12,7 @@ const DAY_MS = 86_400_000;
 export interface CertificateFiles {
   readonly cert: string;
   readonly key: string;
-  /** Who signs the certificates of clients; undefined: clients need none. */
+  /** The CA that signs client certificates. Undefined if clients need no certificate. */
   readonly ca: string | undefined;
 }
 
@@ -24,9 +24,9 @@ export interface Certificate {
 }
 
 /**
- * Calls `use` with the certificate, and again with each one that takes its place. If `use` throws, the one before stays.
+ * Calls `use` with the certificate, and again with each replacement. If `use` throws, the previous certificate stays.
  *
- * @throws an Error with a message for a person if the first one cannot be used.
+ * @throws an Error with a message for a person if the first certificate cannot be used.
  */
 export function followCertificate(
   files: CertificateFiles,
@@ -59,10 +59,10 @@ export function followCertificate(
       });
 }
 
-/** In milliseconds since 1970. */
+/** When the certificate expires, in milliseconds since 1970. */
 export const expiryOf = ({ cert }: Certificate): number => Date.parse(new X509Certificate(cert).validTo);
 
-/** Returns until when it is valid, as OpenSSL writes it. */
+/** Reads the files and passes them to `use`. Returns the certificate's expiry date, in OpenSSL's format. */
 function read({ cert, key, ca }: CertificateFiles, use: (certificate: Certificate) => void): string {
   try {
     const shown = readFileSync(cert);

@@ -8,8 +8,8 @@
  * A byte order mark is no part of a secret, but servers of version 0.1.0 take it for one. So a server whose file has a mark
  * opens connections as they do, and every server accepts both.
  *
- * They use TLS 1.2 with a pre-shared key, so no certificates are needed. The file is read again when it changes. So
- * the secret can be replaced while the cluster runs: add the new one as a second line everywhere, then put it first
+ * Connections use TLS 1.2 with a pre-shared key, so no certificates are needed. The file is read again when it changes.
+ * So the secret can be replaced while the cluster runs: add the new one as a second line everywhere, then put it first
  * everywhere, then remove the old one. Connections that are open stay open.
  */
 import { createHmac, hkdfSync } from 'node:crypto';
@@ -27,12 +27,12 @@ const KEY_BYTES = 32;
 const IDENTITY_DIGITS = 8;
 
 /**
- * Links that take longer to agree on their keys are given up. A busy machine may need seconds for it. To begin anew would keep
- * it even busier, and its servers might never find each other.
+ * The timeout of a TLS handshake. A busy machine may need seconds for one. Starting over would keep it even busier, and
+ * its servers might never find each other.
  */
 export const HANDSHAKE_MS_MAX = 5_000;
 
-/** Only who knows the secret can use this one. */
+/** Only a peer that knows the secret can use this cipher. */
 export const SECRET_CIPHER = 'ECDHE-PSK-CHACHA20-POLY1305';
 
 const TLS = {
@@ -72,14 +72,14 @@ export class ClusterSecret {
     });
   }
 
-  /** For a link that this server opens. */
+  /** The TLS options for a link that this server opens. */
   get dialling(): ConnectionOptions {
     const { own } = this.#keys;
     // There are no certificates: whoever completes the handshake knows the secret.
     return { ...TLS, pskCallback: () => own, checkServerIdentity: () => undefined };
   }
 
-  /** For links that others open. */
+  /** The TLS options for links that others open. */
   get listening(): TlsOptions {
     const pskOf = (wanted: string): Buffer | undefined =>
       this.#keys.accepted.find(({ identity }) => identity === wanted)?.psk;

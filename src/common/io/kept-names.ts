@@ -1,6 +1,7 @@
 /**
- * The names of a server's peers: refreshed in the background, and kept in the file `addresses` of its directory, so that it also
- * starts while DNS is down. The file is JSON, with the addresses of each name, and can be deleted at any time.
+ * The DNS addresses of a server's peers. They are refreshed in the background, and saved in the file `addresses` of its
+ * directory, so that the server can start while DNS is down. The file is JSON, with the addresses of each name, and can
+ * be deleted at any time.
  */
 import { readFileSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
@@ -41,7 +42,7 @@ export class KeptNames {
   #isSaving = false;
   #hasFailed = false;
 
-  /** `dir`: undefined if the server has none. `hosts`: all that it may have to dial. */
+  /** `dir` is undefined if the server has no directory. `hosts` returns every host that it may have to dial. */
   constructor(dir: string | undefined, hosts: () => Iterable<{ readonly host: string }>, log: Log) {
     this.#dir = dir;
     this.#hosts = hosts;
@@ -50,7 +51,7 @@ export class KeptNames {
     this.#refresh();
   }
 
-  /** Undefined if there are none. */
+  /** The names that have DNS problems, or undefined if there are none. */
   get troubles(): readonly TroubledName[] | undefined {
     const found = this.#names.flatMap((name) => {
       const trouble = names.troubleOf(name);

@@ -20,7 +20,10 @@ export const FRAME_MAX = 1024 * 1024 * 1024;
 
 const HEADER_BYTES = 4;
 
-/** The first bytes of a server that has a secret. As a length they mean 352 MiB, which no link begins with. */
+/**
+ * The first bytes of a TLS handshake, as a server with a secret sends them. Read as a length they mean 352 MiB, which
+ * no first frame has.
+ */
 const TLS_START = 0x1603;
 
 /** Parts smaller than this are copied into one buffer. Passing each to the system would cost more than the copy. */
@@ -52,7 +55,10 @@ export class FrameCutter {
     return { frames, offence: this.#offence };
   }
 
-  /** Whether all of a next chunk of this length is copied into a frame that has begun, so that nothing refers to it afterwards. */
+  /**
+   * Whether a next chunk of this length would be copied entirely into the unfinished frame, so that nothing refers to
+   * the chunk afterwards.
+   */
   absorbs(length: number): boolean {
     return this.#body !== undefined && length <= this.#body.length - this.#bodyFill;
   }
@@ -114,9 +120,7 @@ export function frameHeader(length: number): Buffer {
   return header;
 }
 
-/**
- * The same bytes in fewer pieces: neighbouring small parts are copied into one buffer, large parts stay as they are.
- */
+/** Coalesces parts for writing: neighbouring small parts are copied into one buffer, large parts stay as they are. */
 export function gathered(parts: readonly Buffer[]): readonly Buffer[] {
   const pieces: Buffer[] = [];
   let run: Buffer[] = [];

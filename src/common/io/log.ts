@@ -21,9 +21,9 @@ export type { LogLevel };
 type Fields = Readonly<Record<string, string>>;
 
 export interface Log extends Readonly<Record<LogLevel, (text: string, fields?: Fields) => void>> {
-  /** The same log with a name in front of each line. Names of nested logs are joined by dots. */
+  /** A log that puts a name in front of each line. Names of nested logs are joined by dots. */
   child(name: string): Log;
-  /** Left out where it cannot be changed. */
+  /** The adjustable log level. Omitted if this log's level cannot be changed. */
   readonly threshold?: Threshold;
 }
 

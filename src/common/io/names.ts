@@ -44,7 +44,7 @@ interface NameOptions {
   readonly autoSelectFamily?: boolean;
 }
 
-/** Opens a socket to a host with these options, by which it tries the host's known addresses in turn. */
+/** Opens a socket with `open`, passing it options that try the host's known addresses in turn. */
 export function dialling<Kind extends Socket>(host: string, open: (options: NameOptions) => Kind): Kind {
   if (!isName(host)) return open({});
   const socket = open({ lookup: cachedLookup, autoSelectFamily: true });
@@ -60,19 +60,19 @@ const resolved = (name: string, patienceMs?: number): Promise<Found> =>
 
 const lookedUp = (host: string): Promise<Found> => new Promise((done) => systemLookup(host, done));
 
-/** None if the name cannot be resolved. */
+/** The addresses of a host; empty if its name cannot be resolved. */
 export async function addressesOf(host: string, patienceMs?: number): Promise<readonly string[]> {
   const found = await (isName(host) ? resolved(host, patienceMs) : lookedUp(host));
   return found instanceof Error ? [] : found;
 }
 
-/** For a server that starts: what DNS says, without addresses that the name has had before. */
+/** The addresses that DNS returns, without those that the name had earlier. Used when a server starts. */
 export async function presentAddressesOf(host: string): Promise<readonly string[]> {
   const found = await addressesOf(host, START_PATIENCE_MS);
   return isName(host) ? names.answerOf(host) : found;
 }
 
-/** Without the prefix of an IPv4 address on an IPv6 socket, and without a zone. */
+/** Strips the prefix that an IPv4 address has on an IPv6 socket, and the IPv6 zone. */
 export const plainAddress = (address: string): string => address.replace(/^::ffff:/i, '').replace(/%.*$/, '');
 
 export const isOwnAddress = (address: string): boolean =>

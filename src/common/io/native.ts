@@ -1,7 +1,7 @@
 /**
  * Functions of the C library and of libuv, called through the package `koffi`, where it works.
  *
- * Nothing guards the memory that is given to them: each length that is passed is that of the buffer with which it is passed.
+ * These calls have no bounds checks: always pass a buffer together with its own length.
  */
 import { createRequire } from 'node:module';
 
@@ -24,15 +24,18 @@ interface NativeModules {
 
 let found: NativeModules | undefined;
 
-/** Undefined where the package is not installed, or does not work. All that we call through it is of Linux. */
+/**
+ * Loads `koffi`. Undefined if it is not installed or does not work, and outside Linux, since all our calls are specific
+ * to Linux.
+ */
 export function native(): Koffi | undefined {
   found ??= process.platform === 'linux' ? load() : {};
   return found.koffi;
 }
 
 /**
- * If `koffi` is loaded, ends the process without the exit handlers of its libraries. That of `koffi` flushes the standard
- * output to the disk, and if that fails, it waits for itself forever.
+ * If `koffi` is loaded, ends the process without running the exit handlers of native libraries. The handler of `koffi`
+ * flushes standard output to disk, and deadlocks if that fails.
  */
 export function skipExitHandlers(status: number): void {
   found?.exit?.(status);
@@ -41,7 +44,7 @@ export function skipExitHandlers(status: number): void {
 function load(): NativeModules {
   try {
     const koffi = createRequire(import.meta.url)('koffi') as Koffi;
-    return { koffi, exit: koffi.load('').func('void _exit(int)') as Call }; // As it is declared there.
+    return { koffi, exit: koffi.load('').func('void _exit(int)') as Call }; // The cast matches the C declaration.
   } catch {
     return {};
   }

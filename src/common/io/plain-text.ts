@@ -1,6 +1,6 @@
 /**
- * The one place where the files that people save become text. Whatever an editor or a shell has made of it, what comes out
- * is UTF-8 without a byte order mark:
+ * Decodes all text files that users supply. Whatever encoding an editor or a shell has used, the result is UTF-8
+ * without a byte order mark:
  *
  *     EF BB BF  "a"      as Notepad and Excel save it     → "a"
  *     FF FE "a" 00       as PowerShell 5 redirects it     → "a"
@@ -24,7 +24,7 @@ export const NOT_UTF8 = 'has bytes that are not UTF-8: save the file as UTF-8';
 
 type Form = 'bytes' | 'utf16le' | 'utf16be';
 
-/** As many as tell the form. */
+/** The number of leading bytes needed to detect the encoding. */
 const START_BYTES = 3;
 
 /** A byte that never occurs in UTF-8. */
@@ -39,7 +39,7 @@ export function plainBytes(bytes: Buffer): Buffer {
   return Buffer.concat([text.push(bytes), text.end()]);
 }
 
-/** A text in UTF-8, in the form in which the file `original` was saved. */
+/** Converts UTF-8 `text` to the encoding in which the file `original` was saved. */
 export function savedLike(original: Buffer, text: Buffer): Buffer {
   const form = formOf(original);
   if (form === 'bytes')
@@ -54,18 +54,18 @@ function formOf([first, second]: Buffer): Form {
 }
 
 /**
- * The lines of a small file, as characters of one byte each. They may end as on any system. In bytes that are no text, such as a
- * random secret, a carriage return ends no line.
+ * The lines of a small file, with one character per byte. Lines may end with LF, CRLF or CR. In binary data, such as a
+ * random secret, only LF ends a line.
  */
 export function linesIn(bytes: Buffer): readonly string[] {
   const text = plainBytes(bytes);
   return text.toString('latin1').split(isUtf8(text) ? /\r\n?|\n/ : '\n');
 }
 
-/** Takes a text in pieces, and needs no more memory than a piece. */
+/** A streaming decoder, which needs memory for only one piece at a time. */
 export class PlainText {
   #form: Form | undefined;
-  /** What cannot be read yet: the start, or half a unit. */
+  /** Bytes that cannot be decoded yet: the start of the file, or half a UTF-16 unit. */
   #rest = EMPTY;
   readonly #decoder = new StringDecoder('utf16le');
 
@@ -100,7 +100,7 @@ export class PlainText {
   }
 }
 
-/** `Buffer.from` would put U+FFFD for half a pair, and nobody could tell. */
+/** Encodes a lone surrogate as an invalid byte. `Buffer.from` would silently replace it with U+FFFD. */
 function utf8Of(text: string): Buffer {
   if (!HALF.test(text)) return Buffer.from(text);
   return Buffer.concat(text.split(HALF).map((part) => (HALF.test(part) ? NO_TEXT : Buffer.from(part))));

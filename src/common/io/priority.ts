@@ -1,20 +1,20 @@
 /**
- * How much a server gets of the processors, and when.
+ * The CPU priority and scheduling policy of a server.
  *
  * A server that has to wait for a processor answers late, and is declared dead if that goes on. Root may ask for ten
  * times the usual share, which the service files in deploy/systemd provide. Other users keep the usual share, and so
  * does a server that was started with `nice`.
  *
- * Servers that share a processor interrupt each other whenever something arrives, so each turn would serve only little. The
- * thread that serves clients therefore lets others finish first (sched(7), SCHED_BATCH). More has arrived when it begins,
- * and one turn serves all of it. Where a processor is idle, it begins at once.
+ * Servers that share a processor preempt each other whenever input arrives, so each event-loop turn would handle
+ * little. The thread that serves clients therefore lets others finish first (sched(7), SCHED_BATCH). By then more input
+ * has arrived, and one turn handles all of it. If a processor is idle, the thread runs at once.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 
 import { type Call, native } from './native.ts';
 
-/** About ten times the weight of a process with 0. */
+/** About ten times the scheduling weight of nice 0. */
 const NICE = -10;
 const LOWEST = 19;
 
@@ -23,8 +23,8 @@ export function raisePriority(): void {
   try {
     if (getPriority() > NICE) {
       setPriority(NICE);
-      // On Linux each thread has a priority of its own: setpriority(2), BUGS. Those that write to the disk run already.
-      // A thread that starts later inherits the priority of the one that starts it.
+      // On Linux each thread has its own priority: setpriority(2), BUGS. The threads that write to the disk are already
+      // running. A thread that starts later inherits the priority of its creator.
       for (const thread of readdirSync('/proc/self/task')) setPriority(Number(thread), NICE);
     }
     if (leadsSession()) writeFileSync(AUTOGROUP, String(NICE));
@@ -33,7 +33,7 @@ export function raisePriority(): void {
   }
 }
 
-/** For long work that no client waits for. Only on Linux has a thread a priority of its own. */
+/** Lowers this thread's priority, for long work that no client waits for. Only Linux has a priority per thread. */
 export function lowerThreadPriority(): void {
   if (process.platform === 'linux') setPriority(Math.min(LOWEST, getPriority() - NICE));
 }
@@ -58,12 +58,15 @@ const BATCH = 3;
 
 let isBatchPolicy = false;
 
-/** This thread lets others finish from now on. Those that run already go on as they are. */
+/** Switches this thread to SCHED_BATCH. Other running threads keep their policy. */
 export function letOthersFinish(): void {
   isBatchPolicy = setPolicy(BATCH);
 }
 
-/** Starts a thread or a process that lets nobody finish. It would take the policy over from this thread. */
+/**
+ * Starts a thread or a process with the normal scheduling policy. Otherwise it would inherit SCHED_BATCH from this
+ * thread.
+ */
 export function startPrompt<Started>(start: () => Started): Started {
   if (!isBatchPolicy) return start();
   setPolicy(USUAL);
@@ -74,7 +77,7 @@ export function startPrompt<Started>(start: () => Started): Started {
   }
 }
 
-/** Returns false where that does not work: the system then decides as for any other thread. */
+/** Returns false if the policy cannot be set. The thread is then scheduled like any other. */
 function setPolicy(policy: number): boolean {
   try {
     const set = native()?.load('').func('int sched_setscheduler(int, int, void *)') as Call | undefined;

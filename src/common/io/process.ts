@@ -5,8 +5,8 @@
  *       │          │                                                │
  *       └─ fail    └─ a Bug: exit 1 at once        second signal, or too slow: exit at once
  *
- * SIGHUP, SIGUSR1 and SIGUSR2 do not end it. SIGQUIT (Ctrl-\) does, like a crash, and SIGTSTP (Ctrl-Z) makes it stand
- * still, as everywhere. Node ignores SIGPIPE, so the loss of whoever reads the log is only an error of that write.
+ * SIGHUP, SIGUSR1 and SIGUSR2 do not end the program. SIGQUIT (Ctrl-\) does, like a crash, and SIGTSTP (Ctrl-Z)
+ * suspends it, as usual. Node ignores SIGPIPE, so if the log's reader exits, only the write fails.
  *
  * This is the only place that catches a `Bug`. It only reports it and exits. The service manager then starts the
  * process again, from what is durable.
@@ -46,9 +46,9 @@ const STOP_TIMEOUT_MS = 8_000;
 const STOP_MS_MIN = 2_000;
 
 /**
- * A server goes on after these. SIGHUP comes when the terminal is closed, and must be ignored here, because Node undoes
- * at its start what `nohup` has set. At SIGUSR1 Node opens the port of its debugger unless the program listens for the
- * signal. (Node 20 does not have `--disable-sigusr1`.) Programs that rotate logs send any of the three.
+ * The signals that a server survives. SIGHUP comes when the terminal is closed, and must be ignored here, because Node
+ * undoes at its start what `nohup` has set. At SIGUSR1 Node opens the port of its debugger unless the program listens
+ * for the signal. (Node 20 does not have `--disable-sigusr1`.) Programs that rotate logs send any of the three.
  */
 const IGNORED_SIGNALS = ['SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const;
 
@@ -78,7 +78,7 @@ export interface ProgramOptions {
   readonly log: Log;
   /** Additional time for a graceful stop. */
   readonly stopMs?: number;
-  /** What a start in the same process needs again. */
+  /** What must be passed on to a restart in the same process. */
   readonly inheritance?: Inheritance;
   /** If this rejects, the error's message is logged and the exit status is 1. */
   readonly start: (ending: Ending) => Promise<Running>;
@@ -253,7 +253,7 @@ function parentPipe(text: string): Socket | undefined {
 }
 
 /**
- * Every user of a machine can read the arguments of its processes. This overwrites them if they have a password, so it comes after
+ * Overwrites passwords in the process's arguments, which every user of the machine can read. Call this after
  * `wrong-words.ts` has read them. `process.argv` stays as it is.
  */
 export function hideSecretArguments(): void {

@@ -5,11 +5,11 @@ import { totalmem } from 'node:os';
 import type { Usage } from '../message/usage.ts';
 import { type Space, spaceOf } from '../disk-space.ts';
 
-/** Node.js itself reserves about so much address space, with half a gigabyte for the code of each thread. */
+/** Roughly the address space that Node.js itself reserves, including half a gigabyte for the code of each thread. */
 const RESERVED_BYTES = 4.5 * 2 ** 30;
 const MAP_BYTES_MIN = 256 << 20;
 
-/** All of the machine, or what its container has. */
+/** The machine's memory, or the container's limit if that is lower. */
 export const memoryLimitBytes = Math.min(
   totalmem(),
   hardLimitV1() ?? (process.constrainedMemory() || Infinity),
@@ -17,7 +17,7 @@ export const memoryLimitBytes = Math.min(
 
 export const hasMemoryLimit = memoryLimitBytes < totalmem();
 
-/** Undefined if this is not Linux, or no descriptor is left. */
+/** Reads a file of /proc or /sys. Undefined if this is not Linux, or no file descriptor is left. */
 function systemText(path: string): string | undefined {
   try {
     return readFileSync(path, 'latin1');
@@ -26,7 +26,10 @@ function systemText(path: string): string | undefined {
   }
 }
 
-/** Under cgroup v1, Node.js reports the soft limit, which Docker's `--memory-reservation` sets, and which ends no process. */
+/**
+ * The hard memory limit under cgroup v1. Node.js reports the soft limit there (Docker's `--memory-reservation`), which
+ * kills no process.
+ */
 export function hardLimitV1(read = systemText): number | undefined {
   const group = /^\d+:(?:[^:]*,)?memory(?:,[^:]*)?:(.*)$/m.exec(read('/proc/self/cgroup') ?? '')?.[1];
   if (group === undefined) return undefined;
@@ -59,7 +62,7 @@ export function residentBytes(): number {
   try {
     lastResidentBytes = process.memoryUsage.rss();
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException; // It is that of a system call.
+    const { code } = error as NodeJS.ErrnoException; // The error of a system call.
     if (code !== 'EMFILE' && code !== 'ENFILE') throw error;
   }
   return lastResidentBytes;
@@ -67,7 +70,10 @@ export function residentBytes(): number {
 
 let lastAnonymousBytes: number | undefined;
 
-/** What counts against the limit. Resident memory also has the mapped pages of the store, which Linux drops when it needs room. */
+/**
+ * The memory that counts against the limit. Resident memory also includes the store's mapped pages, which Linux drops
+ * when it needs room.
+ */
 function anonymousBytes(): number {
   try {
     const [, kibibytes] = /^RssAnon:\s*(\d+) kB$/m.exec(readFileSync('/proc/self/status', 'latin1')) ?? [];
@@ -78,7 +84,7 @@ function anonymousBytes(): number {
   return lastAnonymousBytes ?? residentBytes();
 }
 
-/** `dir`: undefined if it keeps nothing on disk. */
+/** `dir` is undefined if the process keeps nothing on disk. */
 export const resourcesOf = (
   dir: string | undefined,
 ): Pick<Usage, 'memoryBytes' | 'memoryLimitBytes' | 'uptimeMs' | 'disk'> => ({

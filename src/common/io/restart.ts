@@ -8,20 +8,20 @@ import { wallNow } from './clock.ts';
 import { type Call, native } from './native.ts';
 import { startPrompt } from './priority.ts';
 
-/** When the process has started again, in milliseconds since 1970. */
+/** The environment variable that lists the times of recent restarts, in milliseconds since 1970. */
 const VARIABLE = 'PIAZZA_RESTARTS';
 
-/** A disk that damages data more often than this needs a person. */
+/** The most restarts within `PERIOD_MS`. A disk that damages data more often needs an operator. */
 const RESTARTS_MAX = 3;
 const PERIOD_MS = 600_000;
 
 const F_SETFD = 2;
 const FD_CLOEXEC = 1;
 
-/** What the first start was given, and has used up. */
+/** Inputs that the first start has consumed, and that a restart needs again. */
 export interface Inheritance {
   readonly env?: Readonly<Record<string, string>> | undefined;
-  /** What has come on standard input. */
+  /** The bytes that were read from standard input. */
   readonly input?: Buffer | undefined;
   /** Descriptors that stay open, beside the first three. */
   readonly descriptors?: readonly number[];
@@ -35,7 +35,7 @@ type Execute = (
 
 export const hasRestarted = (): boolean => process.env[VARIABLE] !== undefined;
 
-/** Returns only if it cannot, and says why. */
+/** Returns only if the restart fails, with the reason. */
 export function restartInPlace({ env, input, descriptors = [] }: Inheritance): string {
   const now = Math.floor(wallNow());
   const recent = (process.env[VARIABLE]?.split(',') ?? []).map(Number).filter((at) => now - at < PERIOD_MS);
@@ -43,7 +43,7 @@ export function restartInPlace({ env, input, descriptors = [] }: Inheritance): s
   const koffi = native();
   if (koffi === undefined) return 'that needs Linux and the package koffi';
   const library = koffi.load('');
-  const find = (definition: string): Call => library.func(definition) as Call; // As it is declared there.
+  const find = (definition: string): Call => library.func(definition) as Call; // The cast matches the C declaration.
   if (input !== undefined && !putOnInput(find, input)) return `error ${koffi.errno()} of the system`;
   keepOnly(find, [0, 1, 2, ...descriptors]);
   const variables = Object.entries({ ...process.env, ...env, [VARIABLE]: [...recent, now].join() });
@@ -56,14 +56,17 @@ export function restartInPlace({ env, input, descriptors = [] }: Inheritance): s
   });
 }
 
-/** In a file in memory, since it may hold passwords. */
+/** Makes `input` the standard input. The file is in memory only, since it may hold passwords. */
 function putOnInput(find: (definition: string) => Call, input: Buffer): boolean {
   const file = find('int memfd_create(void *, uint)')(Buffer.from('input\0'), 0);
   if (file < 0 || writeSync(file, input, 0, input.length, 0) < input.length) return false;
   return find('int dup2(int, int)')(file, 0) === 0;
 }
 
-/** Node marks even the first three to be closed, and LMDB leaves its file open. */
+/**
+ * Lets exactly the `kept` descriptors survive execve. Node marks even 0 to 2 as close-on-exec, and LMDB does not mark
+ * its file.
+ */
 function keepOnly(find: (definition: string) => Call, kept: readonly number[]): void {
   const control = find('int fcntl(int, int, int)');
   for (const fd of readdirSync('/proc/self/fd').map(Number))

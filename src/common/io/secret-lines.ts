@@ -9,12 +9,12 @@ import { linesIn, MARK } from './plain-text.ts';
 
 const READABLE_BY_OTHERS = 0o004;
 
-/** All are characters of one byte each. */
+/** The strings have one character per byte. */
 export interface SecretLines {
   readonly lines: readonly string[];
   /**
-   * The first line with the byte order mark of the file before it, if there is one. Programs that pass on the bytes of the file
-   * take it so, as does `redis-cli -a "$(cat FILE)"`, and so do servers of version 0.1.0.
+   * The first line including the file's byte order mark; undefined without a mark. Programs that pass on the file's raw
+   * bytes use this form, such as `redis-cli -a "$(cat FILE)"`, and so do servers of version 0.1.0.
    */
   readonly marked: string | undefined;
 }

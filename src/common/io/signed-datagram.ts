@@ -2,7 +2,7 @@
  * Signs datagrams, so that only somebody with the key can have sent them: their last 16 bytes depend on the key and on
  * everything before them.
  *
- * The sequence numbers in the datagrams tell copies that are sent again, so nothing else is needed against those.
+ * The sequence numbers in the datagrams already detect replays.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 

@@ -25,7 +25,7 @@ const PUBLIC = { format: 'der', type: 'spki' } as const;
 const PRIVATE = { format: 'der', type: 'pkcs8' } as const;
 const KEY_BYTES = 32;
 const FINGERPRINT_DIGITS = 28;
-/** Ids that begin like this are fingerprints. Of the random ones, one in 65,536 did. */
+/** The prefix of ids that are fingerprints. One in 65,536 of the earlier, random ids also has it. */
 const KEYED = '0000';
 
 const bytesOf = (claim: Claim): Buffer => Buffer.from(JSON.stringify(claim));
@@ -33,8 +33,8 @@ const bytesOf = (claim: Claim): Buffer => Buffer.from(JSON.stringify(claim));
 /**
  * A new store's id and private key.
  *
- * Node writes down the keys itself, as it makes them. If a new key is exported later, and garbage is collected meanwhile, Node 20
- * waits forever for a lock that it holds.
+ * The keys are exported by the call that generates them. Node 20 deadlocks if a garbage collection happens during a
+ * later export of a new key.
  */
 export function newStoreKey(): { readonly store: StoreId; readonly secret: string } {
   const { publicKey, privateKey } = generateKeyPairSync('ed25519', {

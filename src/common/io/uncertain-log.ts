@@ -1,14 +1,15 @@
 /**
  * Counts and logs why clients were told that the outcome of a write is not known.
  *
- * Each cause has lines of its own, at most one a second. So whoever got the error finds its second word in the log.
+ * Each cause is logged separately, at most once a second. So the cause that a client saw in its error is always found
+ * in the log.
  */
 import { uncertainCauses, type Uncertainty, type UncertainReason } from '../fault.ts';
 import type { Log } from './log.ts';
 import { SeldomLine } from './seldom-line.ts';
 
 export class UncertainLog {
-  /** Since the start. */
+  /** The count of each cause since the process started. */
   readonly counts = new Map<UncertainReason, number>();
   readonly #lines = new Map<UncertainReason, SeldomLine>();
   readonly #log: Pick<Log, 'info'>;

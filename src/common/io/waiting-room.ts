@@ -1,6 +1,6 @@
 /**
- * Keeps a port open for those who mean it. It takes a limited number of connections, and whoever opens them and says
- * nothing could otherwise keep out everybody else.
+ * Keeps a port available by evicting silent connections. The port takes a limited number of connections, so anyone
+ * could otherwise lock out all others by connecting and sending nothing.
  *
  *     connected ─► waits ─┬─► leaves: has shown a secret, or sent a request
  *         ▲               └─► is closed, if it has waited longest when the last place is taken
@@ -11,12 +11,12 @@ import type { Server, Socket } from 'node:net';
 import { endsOf } from '../address.ts';
 
 export class WaitingRoom {
-  /** By their ends. */
+  /** All open connections, by `endsOf`. */
   readonly #open = new Map<string, Socket>();
-  /** In the order in which they came. */
+  /** The connections that may be evicted, longest waiting first. */
   readonly #waiting = new Set<string>();
 
-  /** The server takes no more than so many connections. */
+  /** `placesMax` becomes the server's connection limit. */
   constructor(server: Server, placesMax: number) {
     server.maxConnections = placesMax;
     server.on('connection', (socket: Socket) => {
@@ -31,7 +31,7 @@ export class WaitingRoom {
     });
   }
 
-  /** This connection may stay. */
+  /** Exempts a connection from eviction. */
   leave(socket: Socket): void {
     this.#waiting.delete(endsOf(socket));
   }

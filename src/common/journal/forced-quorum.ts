@@ -1,4 +1,4 @@
-/** What tells the metadata log of a forced quorum from one that has gone on without it (J13). */
+/** Tells a metadata log whose quorum was forced from a copy that the abandoned voters have continued (J13). */
 
 /** The epochs between these two were skipped, since voters that were given up may have used them. */
 export interface LostEpochs {
@@ -6,11 +6,11 @@ export interface LostEpochs {
   readonly before: number;
 }
 
-/** Of a metadata log. */
+/** The epochs that a metadata log has used and skipped. */
 export interface EpochHistory {
   readonly last: number;
   readonly lost: readonly LostEpochs[];
-  /** It was forced, but has given no partition a new configuration, as when it has no data. */
+  /** The quorum was forced, but no partition has had a new configuration since, as when this side has no data. */
   readonly isIdle?: boolean | undefined;
 }
 
@@ -30,11 +30,14 @@ export function historyOf(
 export const isLostEpoch = (lost: readonly LostEpochs[], epoch: number): boolean =>
   lost.some(({ after, before }) => after < epoch && epoch < before);
 
-/** Whether the first has an epoch that the second has skipped, also before it was forced itself. Then it may know of the only data. */
+/**
+ * Whether `one` has used an epoch that `forced` has skipped, now or before a forced quorum of its own. If so, `one` may
+ * know of the only copy of the data.
+ */
 export const isAheadOfForced = (one: EpochHistory, forced: EpochHistory): boolean =>
   [one.last, ...one.lost.map(({ after }) => after)].some((epoch) => isLostEpoch(forced.lost, epoch));
 
-/** Whether the other must not lead beside it. Of two forced quorums the later one counts. */
+/** Whether `other` must not lead alongside `forced`. Of two forced quorums, the later one wins. */
 export const supersedes = (forced: EpochHistory, other: EpochHistory): boolean =>
   forced.isIdle !== true && other.last < forced.last && isAheadOfForced(other, forced);
 

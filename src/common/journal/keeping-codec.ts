@@ -21,7 +21,7 @@ const LEAD_BYTES = 6;
 const TEXT_MAX = 256;
 const NO_GENERATION = Buffer.alloc(GENERATION_BYTES);
 
-/** A part of the journal without its changes. They come behind it. */
+/** A `JournalPart` without its changes, which follow it in the frame. */
 type Head = Omit<JournalPart, 'changes'>;
 
 const count = integer(0, U48_MAX);
@@ -51,7 +51,7 @@ const answer = union<Head | Exclude<Answer, JournalPart>>({
   'is-sure': { term: count, number: count },
 });
 
-/** Whether a frame is of this kind at all. */
+/** Whether a frame has the type byte of this codec. */
 export const isOfKeeping = (frame: Buffer): boolean => frame[0] === TYPE;
 
 export function encodeKeeping(message: Question | Answer): readonly Buffer[] {
@@ -64,10 +64,10 @@ export function encodeKeeping(message: Question | Answer): readonly Buffer[] {
   return [lead, packed, ...(changes === undefined ? [] : encodeCommit(changes, 1, NO_GENERATION))];
 }
 
-/** Undefined: an offence, or another version. */
+/** Undefined if the frame is invalid, or of another version. */
 export const decodeQuestion = (frame: Buffer): Question | undefined => decode(frame, question);
 
-/** Undefined: an offence, or another version. */
+/** Undefined if the frame is invalid, or of another version. */
 export const decodeAnswer = (frame: Buffer): Answer | undefined => decode(frame, answer);
 
 function decode<T extends { readonly kind: string }>(

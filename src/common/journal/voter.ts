@@ -6,12 +6,12 @@
  *
  * The journal's records have keys of their own (`coordination/journal.ts`); those of this file are never sent:
  *
- *     d   whose directory this is
- *     k   whom it supports, and where it stands
+ *     d: the identity of this directory
+ *     k: the voter's hard state (its mark): the leader that it supports, and its position
  *
  * Invariants
- *   1. It supports one leader for each term, and takes nothing of an older one afterwards (J3).
- *   2. It answers when its disk has what it says.
+ *   1. A voter supports one leader per term, and afterwards accepts nothing from an older term (J3).
+ *   2. A voter answers only when what it reports is on disk.
  */
 import type { StoreId } from '../ids.ts';
 import { unreachable } from '../invariant.ts';
@@ -27,14 +27,14 @@ import { BEGINNING, compare, type List, type VoterState, type Position } from '.
 /** A change of the journal, or all of it. */
 export interface JournalPart {
   readonly kind: 'journal';
-  /** Of the leader that sends it, and which start of a server that is. */
+  /** The sending leader's term. `leader` identifies that server's start. */
   readonly term: number;
   readonly leader: string;
   /** Where the journal stood before (J2). */
   readonly after: Position;
   readonly at: Position;
   readonly lists: readonly List[];
-  /** These are all records, and replace whatever there was. */
+  /** Whether `changes` holds all records, and replaces the voter's journal. */
   readonly isWhole: boolean;
   readonly changes: readonly Change[];
 }
@@ -45,9 +45,9 @@ export type Question =
   /** May this start of a server lead under this term? */
   | { readonly kind: 'support'; readonly term: number; readonly leader: string }
   | { readonly kind: 'fetch'; readonly term: number }
-  /** Does it still support this term? (J8) */
+  /** Does the voter still support this term? (J8) */
   | { readonly kind: 'sure'; readonly term: number; readonly number: number }
-  /** It has no vote any more (J7). */
+  /** The voter has no vote any more (J7). */
   | {
       readonly kind: 'released';
       readonly term: number;
@@ -62,20 +62,20 @@ export type Answer =
       readonly isGiven: boolean;
       readonly mark: VoterState;
     }
-  /** Where it stands now. Its term may be above that of the question: then somebody else leads. */
+  /** The voter's current state. If its term is above the question's, another server leads. */
   | { readonly kind: 'kept'; readonly mark: VoterState }
   | { readonly kind: 'is-sure'; readonly term: number; readonly number: number }
   | JournalPart;
 
 interface Record extends VoterState {
-  /** Whom it supports. */
+  /** The leader that the voter supports. */
   readonly leader: string;
 }
 
 export const DIRECTORY_KEY = Buffer.from('d');
 const MARK_KEY = Buffer.from('k');
 
-/** What a voter has without a journal. */
+/** The keys that a voter has even without a journal. */
 export const VOTER_KEYS = [DIRECTORY_KEY, MARK_KEY];
 
 const NOTHING: Record = { term: 0, leader: '', at: BEGINNING, lists: [], isWhole: false };
@@ -106,12 +106,15 @@ export class Voter {
   readonly store: StoreId;
   readonly #disk: OrderedStore;
   #record: Record;
-  /** The same, as far as it is on disk. */
+  /** The latest `#record` that is on disk. */
   #durable: Record;
   /** What to do when the last commit is done. */
   #waiting: (() => void)[] = [];
 
-  /** `before`: what it counts as if it has no mark: the journal was kept in one place only, or there is none. */
+  /**
+   * `before` is the state to assume if none is stored, because the journal was not replicated so far, or does not
+   * exist.
+   */
   constructor(store: StoreId, disk: OrderedStore, before: Partial<VoterState> = {}) {
     this.store = store;
     this.#disk = disk;
@@ -127,7 +130,7 @@ export class Voter {
     return this.#record;
   }
 
-  /** The same, as far as it is on disk. */
+  /** The latest `mark` that is on disk. */
   get durable(): VoterState {
     return this.#durable;
   }
@@ -155,7 +158,10 @@ export class Voter {
     }
   }
 
-  /** The journal as it is on disk, for somebody who lacks it. `term`: of who sends it. This voter may support a later one. */
+  /**
+   * The journal as it is on disk, for a voter or server that lacks it. `term` is the sender's; this voter may support a
+   * later term.
+   */
   whole(term: number, leader: string): JournalPart {
     const { at, lists } = this.#durable;
     const changes = this.#records().map(({ key, value }) => ({ kind: 'put', key, value }) as const);
@@ -177,7 +183,7 @@ export class Voter {
     const { term, leader, after, at, lists, isWhole, changes } = part;
     const { isWhole: hasJournal, at: known, term: supported } = this.#record;
     const fits = isWhole || (hasJournal && compare(known, after) === 0);
-    // One that was released remembers where it stood.
+    // A released voter remembers its position, but has no journal.
     const isNews = compare(known, at) < 0 || (!hasJournal && compare(known, at) === 0);
     if (term >= supported && isNews && fits) {
       const news = { term, leader, at, lists, isWhole: true };
@@ -202,7 +208,7 @@ export class Voter {
     });
   }
 
-  /** After the last commit, or at once if it is done. */
+  /** Calls `then` when the latest commit is durable; at once if it already is. */
   #whenDurable(then: () => void): void {
     if (this.#durable === this.#record) then();
     else this.#waiting.push(then);

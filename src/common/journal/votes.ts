@@ -4,11 +4,12 @@
  *     lists  [P P a b c]              five votes, of which P has two: any three are a majority
  *     lists  [P a d] [P a b]          while the voters change: a majority of each list is needed (J6)
  *
- * A voter is a directory, known by the id of its store. So an empty directory under the same name is another one (J5).
+ * A voter is a directory, known by the id of its store. So an empty directory under the same name is another voter
+ * (J5).
  */
 import type { StoreId } from '../ids.ts';
 
-/** A change of the journal: under which leader it was made, and the how many-th of that leader's it is. */
+/** Identifies a change of the journal: the leader's term, and the change's number within that term. */
 export interface Position {
   readonly term: number;
   readonly number: number;
@@ -18,30 +19,30 @@ export const BEGINNING: Position = { term: 0, number: 0 };
 
 export const compare = (a: Position, b: Position): number => a.term - b.term || a.number - b.number;
 
-/** The voters by their votes: one that has two of them is named twice. */
+/** The voters, with one element per vote: a voter with two votes is listed twice. */
 export type List = readonly StoreId[];
 
-/** What a voter says of itself. */
+/** The state that a voter reports, also called its mark. */
 export interface VoterState {
-  /** Nothing of a leader with a lower term is taken any more (J3). */
+  /** The voter accepts nothing from a leader with a lower term (J3). */
   readonly term: number;
-  /** Its last change. */
+  /** The position of the voter's last change. */
   readonly at: Position;
-  /** Who has votes, as of that change. None: it has never kept the journal. */
+  /** The voter lists as of that change. Empty if this voter has never held the journal. */
   readonly lists: readonly List[];
-  /** Whether it has the journal. One that was released only remembers the rest (J7). */
+  /** Whether the voter has the journal. A released voter only remembers the other fields (J7). */
   readonly isWhole: boolean;
 }
 
 export const votersOf = (lists: readonly List[]): ReadonlySet<StoreId> => new Set(lists.flat());
 
-/** Whether the voters of whom this is true are a majority of each list. */
+/** Whether the voters that satisfy `has` are a majority of each list. */
 export const areMajority = (lists: readonly List[], has: (voter: StoreId) => boolean): boolean =>
   lists.length > 0 && lists.every((list) => list.filter(has).length * 2 > list.length);
 
 /**
- * The newest of these marks, if with it a majority of all who have votes is here (J6). Then no change that was announced is
- * missing from all of them.
+ * The newest of these voter states, provided that they come from a majority of that state's voter lists (J6). Then
+ * every announced change is held by at least one of these voters.
  */
 export function newestOf(marks: ReadonlyMap<StoreId, VoterState>): VoterState | undefined {
   const newest = newestWhere(marks, ({ lists }) => lists.length > 0);
@@ -59,8 +60,8 @@ export function newestWhere(
 }
 
 /**
- * The marks of those whom we know: they are in our lists, or in those of others whom we know. Anybody can claim to have a
- * newer journal. Who knows no journal has to believe them all.
+ * Keeps only the states of known voters: those in our lists, or in the lists of other known voters. A stranger could
+ * claim to have a newer journal. A server without a journal has to believe all voters.
  */
 export function knownOf(
   marks: ReadonlyMap<StoreId, VoterState>,
@@ -68,7 +69,7 @@ export function knownOf(
 ): ReadonlyMap<StoreId, VoterState> {
   if (own.lists.length === 0) return marks;
   const known = new Set(own.lists.flat());
-  // A set that grows is gone through to its end.
+  // Iterating a Set also visits the elements that are added meanwhile.
   for (const voter of known) for (const other of votersOf(marks.get(voter)?.lists ?? [])) known.add(other);
   return new Map([...marks].filter(([voter, mark]) => known.has(voter) || mark === own));
 }

@@ -11,7 +11,7 @@
  *   PIAZZA RING             → RingPicture     the gateway only
  *   PIAZZA EVENTS [since]   → ClusterEvent[]  the gateway only; events with a number above `since`, oldest first
  *
- * One does not return JSON, because values are bytes:
+ * One command does not return JSON, because values are bytes:
  *
  *   PIAZZA SCAN cursor count → [cursor, [key, value, expiresAtMs, key, value, expiresAtMs, …]]
  *
@@ -69,21 +69,23 @@ export interface SlaveStatus {
   /** The host:port for other slaves. */
   readonly peerAddress: string;
   readonly state: SlaveState;
-  /** Only while it is dead, and its replicas are not rebuilt elsewhere yet: what is left of `--rejoin-grace`. */
+  /**
+   * What is left of `--rejoin-grace`. Set only while the slave is dead and its replicas are not yet rebuilt elsewhere.
+   */
   readonly graceLeftMs?: number;
-  /** Only after it was refused because it has writes that the cluster lacks. */
+  /** Set after the slave was refused because it has writes that the cluster lacks. */
   readonly hasOtherHistory?: boolean;
-  /** What is wrong with its machine. Left out if nothing is known to be. */
+  /** What is wrong with the slave's machine. Omitted if no problem is known. */
   readonly sick?: Sickness;
-  /** Only while a write to its disk does not end. */
+  /** Set while a write to the slave's disk hangs. */
   readonly isHung?: boolean;
   /** Left out if the slave has no zone. */
   readonly zone?: string;
-  /** The version of Piazza that it runs. Left out until it has registered with this coordination server. */
+  /** The slave's version of Piazza. Omitted until it has registered with this coordination server. */
   readonly version?: string;
   /** The partitions that the slave owns. */
   readonly own: TableCount;
-  /** Those of its own keys that are not in database 0. Left out if there are none. */
+  /** The counts of owned keys in databases other than 0. Omitted if there are none. */
   readonly ownElsewhere?: readonly DatabaseCount[];
   /** The partitions of which the slave holds a replica. */
   readonly previous: TableCount;
@@ -94,17 +96,19 @@ export interface SlaveStatus {
   readonly durability?: 'fsync' | 'os';
   /** `low`: the disk is almost full, and the slave refuses writes that need more space. */
   readonly space?: 'ok' | 'low';
-  /** Only while its data is damaged: what was found first, and the partitions that are known to be concerned. */
+  /** Set while the slave's data is damaged: the first finding, and the partitions known to be affected. */
   readonly damage?: { readonly why: string; readonly partitions: readonly number[] };
-  /** When its scrub last ended a pass over all its data, in milliseconds since 1970 by its clock. Left out before the first one. */
+  /**
+   * When the slave last finished a full scrub, in milliseconds since 1970 by its clock. Omitted before the first pass.
+   */
   readonly scrubbedAt?: number;
-  /** Its copies of the search indexes. Left out if it has none. */
+  /** The slave's copies of the search indexes. Omitted if it has none. */
   readonly indexes?: IndexSummary;
-  /** How long writes took for which it was the owner, since it started. */
+  /** The durations of the writes that the slave has handled as owner, since it started. */
   readonly writeTimes?: WriteTimes;
-  /** How often its own clients were told that the outcome of a write is not known, since it started. */
+  /** How often the slave has answered its own clients with UNCERTAIN, since it started. */
   readonly uncertain?: readonly UncertainCount[];
-  /** Of its process. Left out unless it has reported lately. */
+  /** The resource usage of the slave's process. Omitted without a recent report. */
   readonly usage?: Usage;
 }
 
@@ -134,19 +138,22 @@ export interface Coordination {
 export interface Keeping {
   /** The coordination server that leads, if there are several. */
   readonly leader?: string | undefined;
-  /** Those that can be reached: slaves, and coordination servers. */
+  /** The reachable voters: slaves and coordination servers. */
   readonly keepers: readonly string[];
-  /** How many others cannot be reached. */
+  /** The number of unreachable voters. */
   readonly away: number;
   /**
-   * If the directory of one of these is lost now, nobody can change the cluster any more until others are back. If there are
-   * several machines: the machine of one of these.
+   * The voters that the quorum depends on: if one's directory (with several machines: its machine) is lost now, the
+   * cluster cannot be changed until other voters are back.
    */
   readonly critical: readonly string[];
   readonly hasMachines?: boolean | undefined;
-  /** What changes of the cluster wait for. */
+  /** Why changes of the cluster have to wait. */
   readonly trouble?: string;
-  /** With `trouble`, if it is known: until when this server was in contact with a leader, in milliseconds since 1970. */
+  /**
+   * When this server last had contact with a leader, in milliseconds since 1970. Set only with `trouble`, and only if
+   * known.
+   */
   readonly lastContactAt?: number | undefined;
 }
 
@@ -157,28 +164,28 @@ export interface ServerStatus {
   /** The host:port for slaves and other coordination servers. */
   readonly address: string;
   readonly state: ServerState;
-  /** Left out while it is down. */
+  /** Omitted while the server is down. */
   readonly version?: string | undefined;
   /** The id of the slave in the same process, in a `piazza-server`. That slave has the `usage` of both. */
   readonly slave?: string | undefined;
-  /** Left out if it has none, or names none because it is of an earlier version. */
+  /** Omitted if the server has no zone, or is of an earlier version that reports none. */
   readonly zone?: string | undefined;
   readonly usage?: Usage | undefined;
 }
 
-/** Programs that are lost together. */
+/** The programs on one machine, which fail together. */
 export interface MachineStatus {
   /** The host:port for clients of a `piazza-server`; the host of separate programs. */
   readonly address: string;
   readonly servers: readonly ServerStatus[];
-  /** Their ids. */
+  /** The ids of the slaves. */
   readonly slaves: readonly string[];
 }
 
 /** Whether the cluster would go on, with every key, if any one machine, or any one zone, were lost now. */
 export interface Safety {
   readonly isSafe: boolean;
-  /** Why not. */
+  /** Why the cluster is not safe. */
   readonly why?: string;
   /** The fields from which `why` is rendered. Left out by earlier versions. */
   readonly parts?: readonly PhrasePart[];
@@ -188,7 +195,7 @@ export interface Safety {
 export interface UsersStatus {
   /** The servers whose configurations say the same about users, in groups. */
   readonly groups: readonly (readonly string[])[];
-  /** Whether a change of run time is in force that the configurations would undo. */
+  /** Whether a runtime change is in force that the configurations would undo. */
   readonly isOverridden: boolean;
 }
 
@@ -217,18 +224,21 @@ export interface Status {
   readonly coordination?: Coordination;
   /** Left out by servers of earlier versions. */
   readonly journal?: Keeping;
-  /** What all servers can (`common/feature-version.ts`). Left out by servers of earlier versions. */
+  /** The cluster's feature version (`common/feature-version.ts`). Left out by servers of earlier versions. */
   readonly level?: number;
   /** While an upgrade is not finished: the servers that it waits for. */
   readonly upgrading?: readonly string[];
-  /** Set while slaves store the new format, which ends the way back. */
+  /** Set while slaves store the new format, after which the upgrade cannot be rolled back. */
   readonly isUpgradeFinal?: boolean;
-  /** Both are left out by servers of earlier versions. */
+  /** Servers of earlier versions omit `machines` and `safety`. */
   readonly machines?: readonly MachineStatus[];
   readonly safety?: Safety;
   /** Left out unless a server or a slave has a zone. */
   readonly zoneSafety?: Safety;
-  /** In all databases, without replicas. Left out until the owner of every partition has reported. */
+  /**
+   * The number of keys in all databases, not counting replicas. Omitted until the owner of every partition has
+   * reported.
+   */
   readonly keys?: number | undefined;
   /** When the last complete backup finished, in milliseconds since 1970 by the leader's clock; 0: never. Left out by earlier versions. */
   readonly lastBackupAt?: number;
@@ -277,7 +287,7 @@ export interface KeyRange {
   readonly lastSlot: number;
   /** The number of partitions in the range. */
   readonly partitions: number;
-  /** Both are left out if no slave may answer for the range. */
+  /** `owner` and `address` are omitted if no slave may answer for the range. */
   readonly owner?: string;
   readonly address?: string;
   /** For KEYRANGE_READ, the other slaves that can be read after READONLY, in ring order. Empty for KEYRANGE. */
@@ -330,16 +340,16 @@ export interface ClusterEvent {
   readonly why?: string;
   /** An `EventCause`, for a death or a refusal that has one of these. Left out by earlier versions. */
   readonly cause?: string;
-  /** If it took some time: when it began and when it ended, in milliseconds since 1970. */
+  /** When an event with a duration began and ended, in milliseconds since 1970. */
   readonly since?: number;
   readonly until?: number;
-  /** If it is about partitions: how many for each slave. */
+  /** For an event about partitions, their number per slave. */
   readonly shares?: Shares;
-  /** If a single partition has a new owner: the one before. Left out by earlier versions. */
+  /** The previous owner, if a single partition has changed owner. Left out by earlier versions. */
   readonly previousOwner?: string;
 }
 
-/** Programs rely on these words, too. */
+/** The causes of events. Programs rely on these words, so they must not change. */
 export type EventCause = 'exited' | 'udp' | 'disk' | 'other-cluster' | 'clone' | 'other-history';
 
 export type Shares = Readonly<Record<string, number>>;

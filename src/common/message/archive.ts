@@ -1,5 +1,5 @@
 /**
- * What `piazza-archive` and the servers say to each other, as JSON. A gateway takes all of it.
+ * The messages between `piazza-archive` and the servers, as JSON. A gateway accepts all of these commands.
  *
  *     PIAZZA ARCHIVE VIEW                  → ArchiveView
  *     PIAZZA ARCHIVE READ slave Question   → [Answer, bytes of its entries, name, their first piece]
@@ -18,7 +18,7 @@ export interface ArchiveView {
   /** The feature version. */
   readonly level: number;
   readonly slaves: readonly { readonly id: string; readonly isDead: boolean }[];
-  /** For each partition, the owner first. */
+  /** The members of each partition, the owner first. */
   readonly members: readonly (readonly string[])[];
 }
 
@@ -28,12 +28,12 @@ export interface LogPosition {
   readonly seq: number;
 }
 
-/** It has one of `log`, `part` and `keep`. */
+/** A request to a slave. It has one of `log`, `part` and `keep`. */
 export interface Question {
   readonly cluster: string;
-  /** Asks for the committed entries after these positions, up to about so many bytes. */
+  /** Asks for the committed entries after these positions, up to about `bytes` in total. */
   readonly log?: { readonly after: readonly LogPosition[]; readonly bytes: number } | undefined;
-  /** Asks the owner for records, of that position or later. `after`: the `next` of the part before. */
+  /** Asks the owner for records as of position `from` or later. `after` is the previous part's `next`. */
   readonly part?: { readonly from: LogPosition; readonly after?: string | undefined } | undefined;
   /** Says up to where the archiver has stored the logs. */
   readonly keep?: readonly LogPosition[] | undefined;
@@ -45,16 +45,16 @@ export interface Checksum {
   readonly digest: number;
 }
 
-/** What only an owner with leases can say (A2). */
+/** The head of a partition's log, which only an owner with valid leases can report (A2). */
 export interface LogHead {
-  /** Of the last committed entry. */
+  /** `epoch` and `seq` are the position of the last committed entry. */
   readonly epoch: number;
   readonly seq: number;
   /** The epoch of the partition's last forfeit or forced quorum, or 0. */
   readonly since: number;
   /** How far the partition's clock is ahead of the wall clock. */
   readonly aheadMs: number;
-  /** Of its last checkpoint. */
+  /** The checksum of the partition's last checkpoint. */
   readonly checksum?: Checksum | undefined;
 }
 
@@ -62,20 +62,22 @@ export interface LogAnswer {
   readonly partition: number;
   /** Whether the position is in this slave's log. */
   readonly isFound: boolean;
-  /** Whether it has committed entries beyond those of the answer. */
+  /** Whether the slave has committed entries beyond those in the answer. */
   readonly hasMore: boolean;
-  /** Of its entries. They follow those of the answer before. */
+  /** The size of this partition's entries. They follow those of the previous `LogAnswer`. */
   readonly bytes: number;
   /** The partition's clock. */
   readonly clock: number;
   readonly head?: LogHead | undefined;
 }
 
-/** Its records come as one entry, whose position is that at which they were read. */
+/**
+ * A part of a partition's records. The records are sent as one log entry, with the position at which they were read.
+ */
 export interface PartAnswer {
   /** Left out after the last part. */
   readonly next?: string | undefined;
-  /** For so long no other part should be asked for. */
+  /** How long the archiver should wait before it asks for another part. */
   readonly restMs: number;
 }
 
@@ -83,7 +85,7 @@ export interface Answer {
   /** The slave's wall clock. */
   readonly wall: number;
   readonly log?: readonly LogAnswer[] | undefined;
-  /** Left out if this slave cannot give it now. */
+  /** Omitted if this slave cannot supply the part now. */
   readonly part?: PartAnswer | undefined;
 }
 
@@ -95,11 +97,11 @@ export interface ArchiveGap {
 }
 
 export interface ArchiveReport {
-  /** Another one may have come to the same address. */
+  /** The id of the archived cluster, since another cluster may have taken over its address. */
   readonly cluster?: string | undefined;
   /** The latest time that can be restored; 0 until the first base backup is complete. 0 with an open gap: all is lost. */
   readonly upTo: number;
-  /** The last one. */
+  /** The latest gap. */
   readonly gap?: ArchiveGap | undefined;
   /** All that is wrong with the bucket, in one line. */
   readonly trouble?: string | undefined;
@@ -123,7 +125,7 @@ export const aliveIn = ({ slaves }: ArchiveView): readonly string[] =>
   slaves.flatMap(({ id, isDead }) => (isDead ? [] : id));
 
 const NAME_MAX = 256;
-/** A key of the store, in base64. */
+/** The longest cursor, which is a key of the store in base64. */
 const CURSOR_MAX = 4_096;
 
 const whole = integer(0, Number.MAX_SAFE_INTEGER);

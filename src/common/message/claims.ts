@@ -10,7 +10,7 @@ import type { Member } from '../view.ts';
 import type { Registration } from './control.ts';
 import type { ServerHello } from './servers.ts';
 
-/** First its purpose, so that no claim can be taken for one of another kind. */
+/** A claim begins with its purpose, so that it cannot be taken for a claim of another kind. */
 export type Claim = readonly (string | number | boolean)[];
 
 export const registrationClaim = (registration: Registration): Claim => {
@@ -23,7 +23,7 @@ export const helloClaim = (hello: Omit<Hello, 'proof'>, to: Member): Claim => {
   return ['hello', clusterId, slave, store, nonce, isUrgent, to.slave, to.store];
 };
 
-/** Of a voter in this slave's directory, in this start of the slave. */
+/** The claim for the voter in a slave's directory, valid for this start of the slave. */
 export const voterClaim = (voter: string, { slave, store, boot }: Registration): Claim => [
   'keeper',
   voter,
@@ -32,7 +32,7 @@ export const voterClaim = (voter: string, { slave, store, boot }: Registration):
   boot.nonce,
 ];
 
-/** Of the directory of a coordination server, in this start of it. */
+/** The claim for a coordination server's directory, valid for this start of the server. */
 export const serverHelloClaim = ({ start, port, peerPort, httpPort, keeper: voter }: ServerHello): Claim => [
   'attend',
   voter.store,

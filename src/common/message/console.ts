@@ -12,13 +12,13 @@ export type Command = readonly string[];
 export interface ConsoleRequest {
   /** A string is a line as it is typed into redis-cli. */
   readonly commands: readonly (Command | string)[];
-  /** 0 if it is left out. */
+  /** Default: 0. */
   readonly database?: number | undefined;
-  /** The `address` of one of `/servers`. Left out: the gateway of the server that is asked. */
+  /** The `address` of a server in `/servers`. Default: the gateway of the server that gets the request. */
   readonly server?: string | undefined;
-  /** Longer strings are cut. `WHOLE_BYTES_MAX` if it is left out. */
+  /** Longer strings are truncated to this length. Default: `WHOLE_BYTES_MAX`. */
   readonly cutAt?: number | undefined;
-  /** Of strings with one of these digests, `start` has up to `WHOLE_BYTES_MAX`. */
+  /** SHA-1 digests of strings that are wanted in full: their `start` has up to `WHOLE_BYTES_MAX` bytes. */
   readonly whole?: readonly string[] | undefined;
 }
 
@@ -35,7 +35,7 @@ export interface Cut {
   readonly sha1: string;
 }
 
-/** Ends a list that was cut: so many elements are missing. */
+/** Ends a truncated list, with the number of missing elements. */
 export interface More {
   readonly more: number;
 }
@@ -63,9 +63,9 @@ export interface Visitor {
   readonly user: string;
   /** Whether the browser has sent a login, and so can log out. */
   readonly hasLogin: boolean;
-  /** The address for clients of the server that answers. Left out until it has joined. */
+  /** The client address of the answering server. Omitted until it has joined the cluster. */
   readonly server?: string | undefined;
 }
 
-/** The user of a login that stands for none. No real user has a space in the name. */
+/** The user name of the dummy login that means "logged out". No real user has a space in the name. */
 export const LOGGED_OUT = 'logged out';

@@ -5,8 +5,8 @@
  *
  * There are few such messages, and they change often. So they contain the names of their fields, and every field is
  * checked against a schema for each kind of message. Fields and kinds that only later programs know are ignored, so the
- * version stays the same. A frame of another one is an offence, and so is one sent in the wrong direction. This file does
- * not know whether the sender may send such a message, or how it is answered.
+ * version stays the same. A frame with another version is a protocol error, and so is a frame sent in the wrong
+ * direction. This file does not know whether the sender may send a message, or how it is answered.
  */
 import { dumpLoad } from '../dump-load.ts';
 import { maxmemory } from '../maxmemory.ts';
@@ -67,13 +67,13 @@ import { type LinkDelay, SICKNESSES } from './health.ts';
 /** The longest text in a message. Reasons, hosts and ids of a kernel's boot are all shorter. */
 export const CONTROL_TEXT_MAX = 1_024;
 
-/** Of a reply to an operator. The status of a thousand slaves is smaller. */
+/** The longest reply to an operator. The status of a thousand slaves is smaller. */
 const REPLY_MAX = 16 * 1024 * 1024;
 
-/** Of a client's text: longer than any value. */
+/** The longest text from a client. */
 const WORD_MAX = 32 * 1024 * 1024;
 
-/** Sections, and lines of each. */
+/** The most sections of INFO, and the most lines in each. */
 const INFO_MAX = 100;
 
 const VERSION = 1;
@@ -98,7 +98,7 @@ const store = named(
 );
 const zone = optional(such(phrase, isName));
 
-/** Votes in a list, and lists while the voters change. */
+/** The most votes in a list, and the most lists (two while the voters change). */
 const VOTES_MAX = 16;
 const LISTS_MAX = 2;
 
@@ -194,7 +194,7 @@ const membersRequest = record<MembersRequest>({
 const program = record<Program>({ version: phrase, protocol: count, level, format: optional(count) });
 const voter = record<VoterClaim>({ store, mark, proof: phrase });
 
-/** Of a partition, in one message. */
+/** The most digests of one partition in a message. */
 const DIGESTS_MAX = 4;
 
 const digests = list(record<TableDigest>({ epoch, seq, count, digest: count }), DIGESTS_MAX);
@@ -400,20 +400,23 @@ const withShortReason = <T extends { readonly why: string }>(message: T): T => (
   why: message.why.slice(0, CONTROL_TEXT_MAX),
 });
 
-/** Undefined: an offence, or another version. */
+/** Undefined if the frame is invalid, or of another version. */
 export const decodeFromSlave = (frame: Buffer): FromSlave | undefined => decode(frame, TO_SERVER, fromSlave);
 
-/** Undefined: it is not from another coordination server, or invalid. */
+/** Undefined if the frame is invalid, or not from another coordination server. */
 export const decodeFromServer = (frame: Buffer): FromServer | undefined =>
   decode(frame, TO_SERVER, fromServer);
 
-/** Undefined: an offence, or another version. */
+/** Undefined if the frame is invalid, or of another version. */
 export const decodeToSlave = (frame: Buffer): ToSlave | undefined => decode(frame, FROM_SERVER, toSlave);
 
-/** Undefined: it is what a slave would be told, or invalid. */
+/** Undefined if the frame is invalid, or of a kind that is meant for slaves. */
 export const decodeToServer = (frame: Buffer): ToServer | undefined => decode(frame, FROM_SERVER, toServer);
 
-/** Whether a frame that could not be decoded has only a kind that this program does not know. A later one has sent it. */
+/**
+ * Whether a frame failed to decode because this program does not know its kind, which means that a later version sent
+ * it.
+ */
 export function isOfLaterKind(frame: Buffer): boolean {
   const [type, version] = frame;
   if ((type !== TO_SERVER && type !== FROM_SERVER) || version !== VERSION) return false;

@@ -22,7 +22,7 @@ import type { UsageReport } from './usage.ts';
 import type { HealthReport } from './health.ts';
 import type { IndexSummary } from './index-summary.ts';
 
-/** The lines of all users together. They are sent to each slave in one message. */
+/** The limit for the ACL lines of all users together, which are sent to each slave in one message. */
 export const USERS_BYTES_MAX = 8 * 1024 * 1024;
 
 /** A position in a log, as in `slave/log/position.ts`. */
@@ -37,7 +37,7 @@ export interface Program {
   readonly version: string;
   /** See `wire/protocol.ts`. */
   readonly protocol: number;
-  /** What it can (`common/feature-version.ts`). */
+  /** The highest feature version that the server supports (`common/feature-version.ts`). */
   readonly level?: number;
   /** The format of the slave's store. Version 0.2.0 leaves it out, and does not answer `store-format`. */
   readonly format?: number | undefined;
@@ -45,9 +45,12 @@ export interface Program {
 
 /** A slave's tables are damaged, and its WAL can still be followed (K2). */
 export interface DamageReport {
-  /** Those whose tables are known to be damaged. It may be none: the slave stores no checkpoint in any case. */
+  /**
+   * The partitions whose tables are known to be damaged. Even if the list is empty, the slave stores no more
+   * checkpoints.
+   */
   readonly partitions: readonly Partition[];
-  /** What was found first. */
+  /** The first damage that was found. */
   readonly why: string;
 }
 
@@ -69,34 +72,37 @@ export interface Registration {
   readonly host: string;
   readonly port: number;
   readonly peerPort: number;
-  /** Undefined if it has none, as with slaves of earlier versions. */
+  /** Undefined if the slave has no read port, as in earlier versions. */
   readonly readPort?: number | undefined;
   readonly pid: number;
-  /** Undefined in slaves from before this was told. */
+  /** Omitted by earlier versions. */
   readonly program?: Program | undefined;
   /** The slave is to leave the cluster and has not handed over everything yet. */
   readonly isLeaving: boolean;
-  /** The last leader has said so. If that ran on the same machine, its verdict may not have reached the others (U6). */
+  /**
+   * The last leader found this slave to be losing packets. If it ran on the same machine, its verdict may not have
+   * reached the other servers (U6).
+   */
   readonly isLosingPackets?: boolean | undefined;
   /** The slave's machine is new, and has the files of a Redis, or waits for those of another (S3). */
   readonly expectsDump?: boolean | undefined;
   /** How long ago this start was first registered, with any leader. */
   readonly registeredForMs?: number | undefined;
-  /** Its store was opened with `--salvage`, and may lack acknowledged writes (K8). */
+  /** The store was opened with `--salvage`, and may lack acknowledged writes (K8). */
   readonly isSalvaged?: boolean | undefined;
   /** Undefined if no zone is set. */
   readonly zone?: string | undefined;
   /** The highest epoch recorded in this store (N4). */
   readonly epoch: Epoch;
-  /** The configurations that it has adopted. They may reveal a grow that the journal has not heard of. */
+  /** The configurations that the slave has adopted. They may reveal a grow that the journal has not heard of. */
   readonly adopted: readonly HeldPartition[];
   /** The configurations that the slave has left, as by stepping down, and whose data it still has (N6). */
   readonly former?: readonly HeldPartition[] | undefined;
-  /** Undefined if it knows of no damage. */
+  /** Undefined if the slave knows of no damage. */
   readonly damaged?: DamageReport | undefined;
-  /** Its copy of the coordination server's journal, or the place for one. Undefined if it has none. */
+  /** The slave's voter: a directory that holds a copy of the journal, or could. Undefined if it has none. */
   readonly keeper?: VoterClaim | undefined;
-  /** Shows that the store is its own (I8), in base64. It is added when the message is sent. */
+  /** Proves that the slave owns the store (I8), in base64. It is added when the message is sent. */
   readonly proof?: string | undefined;
 }
 
@@ -104,7 +110,7 @@ export interface Registration {
 export interface VoterClaim {
   readonly store: StoreId;
   readonly mark: VoterState;
-  /** Shows that the store is its own, in base64. */
+  /** Proves that the sender owns the store, in base64. */
   readonly proof: string;
 }
 
@@ -114,9 +120,12 @@ export interface AdoptedConfiguration {
 }
 
 export interface HeldPartition extends AdoptedConfiguration {
-  /** Up to where it knows the log to be committed; after an election, where that ends (N6). Left out by earlier versions. */
+  /**
+   * How far the slave knows the log to be committed; after an election, the end of the log (N6). Left out by earlier
+   * versions.
+   */
   readonly committed?: number | undefined;
-  /** In a registration: the last entry that it knows to be committed. Left out by earlier versions. */
+  /** In a registration: the last entry that the slave knows to be committed. Left out by earlier versions. */
   readonly last?: StampedEntry | undefined;
   /** After an election: how the owner began its epoch. Left out by earlier versions. */
   readonly opening?: Opening | undefined;
@@ -138,9 +147,9 @@ export interface FenceAnswer {
   readonly partition: Partition;
   /** The durable end of the slave's log. */
   readonly end: LogEnd;
-  /** The newest configuration that it has adopted; epoch 0 if there is none. */
+  /** The newest configuration that the slave has adopted; epoch 0 if there is none. */
   readonly adopted: Configuration;
-  /** The slaves to which it has given a lease under any epoch, and how long each still runs (F1). */
+  /** The slaves to which this slave has granted a lease under any epoch, and how long each lease still runs (F1). */
   readonly promised: readonly { readonly slave: SlaveId; readonly ms: number }[];
   /** The slave has forgotten which leases it gave before it started. Any slave may hold one, for this long. */
   readonly promisedAllMs: number;
@@ -149,21 +158,21 @@ export interface FenceAnswer {
 }
 
 export interface Newcomer extends Member {
-  /** The nonce of its start. A slave that restarts may have lost what was copied to it. */
+  /** The nonce of the newcomer's start. A slave that restarts may have lost what was copied to it. */
   readonly start: string;
 }
 
 /**
- * What the coordination server requests a partition whose members elect their owner. All fields left out: nothing, and
- * a copy that was begun is given up.
+ * A change that the coordination server requests of a partition whose members elect their owner. Without `comes`,
+ * `goes` and `leads` nothing is requested, and a copy in progress is abandoned.
  */
 export interface MembersRequest {
   readonly partition: Partition;
-  /** The configuration for which it was planned. Under any other one it does not count (R15). */
+  /** The configuration for which the request was planned. Under any other configuration it is ignored (R15). */
   readonly epoch: Epoch;
   /** This slave becomes a member. */
   readonly comes?: Newcomer | undefined;
-  /** This member is removed; if another one comes, when that one has everything. */
+  /** This member is removed. With `comes`, that happens only when the newcomer has all the data. */
   readonly goes?: Member | undefined;
   /** This member becomes the owner. */
   readonly leads?: SlaveId | undefined;
@@ -172,28 +181,28 @@ export interface MembersRequest {
 export interface SlaveReport {
   readonly kind: 'report';
   readonly ownKeys: number;
-  /** Those of them that are not in database 0. Left out if there are none. */
+  /** The counts of owned keys in databases other than 0. Omitted if there are none. */
   readonly ownElsewhere?: readonly DatabaseCount[] | undefined;
   readonly previousKeys: number;
   readonly ownPartitions: number;
-  /** About how much data these have. Undefined in slaves from before this was told. */
+  /** The approximate size of the owned partitions. Omitted by earlier versions. */
   readonly ownBytes?: number | undefined;
   readonly previousPartitions: number;
-  /** How many of its replicas are not in sync with their owners. Left out if there are none. */
+  /** How many of the slave's replicas are not in sync with their owners. Omitted if there are none. */
   readonly outOfSync?: number | undefined;
-  /** Its process has been told to stop. Left out if not. */
+  /** Set if the slave's process has been told to stop. */
   readonly isStopping?: boolean | undefined;
   readonly isLowOnSpace: boolean;
-  /** When its scrub last ended a pass, by its wall clock. Left out before the first one. */
+  /** When the slave last finished a scrub pass, by its wall clock. Omitted before the first pass. */
   readonly scrubbedAt?: number | undefined;
-  /** Left out if it has no search index. */
+  /** Omitted if the slave has no search index. */
   readonly indexes?: IndexSummary | undefined;
   readonly commands: number;
-  /** The bytes of keys and values that it has sent to learners since it started, repetitions included. */
+  /** The bytes of keys and values that the slave has sent to learners since it started, repetitions included. */
   readonly copiedBytes: number;
-  /** Since it started. */
+  /** Totals since the slave started. */
   readonly writeTimes: WriteTimes;
-  /** Since it started. Undefined in slaves from before this was told. */
+  /** The UNCERTAIN errors since the slave started. Omitted by earlier versions. */
   readonly uncertain?: readonly UncertainCount[] | undefined;
 }
 
@@ -205,7 +214,7 @@ export interface TableDigest extends LogEnd {
 
 export interface PartitionDigests {
   readonly partition: Partition;
-  /** Of one checkpoint, or of two. */
+  /** The digests of one or two checkpoints. */
   readonly digests: readonly TableDigest[];
 }
 
@@ -243,12 +252,12 @@ export type FromSlave =
   | { readonly kind: 'vetoing'; readonly isOn: boolean }
   /** A client has tried to log in with a wrong password. Sent once a second at most. */
   | { readonly kind: 'login-refused'; readonly who: string }
-  /** A client wants to change the libraries of functions. `change`: as JSON. The release before does not answer. */
+  /** A client wants to change the libraries of functions. `change` is JSON. The previous release does not answer. */
   | { readonly kind: 'functions'; readonly number: number; readonly by: string; readonly change: string }
-  /** The same for `maxmemory`. It is answered with `functions-done`, too. */
+  /** A client wants to change `maxmemory`. The answer is `functions-done`, too. */
   | { readonly kind: 'maxmemory'; readonly number: number; readonly by: string; readonly change: string }
   | ({ readonly kind: 'cross-slot' } & CrossSlot)
-  /** The slave goes by the users and the functions of this version. */
+  /** The slave has applied this version of the users and functions. */
   | { readonly kind: 'users-heard'; readonly version: number }
   /** The answer to `store-format`: the format is durable. */
   | { readonly kind: 'format-stored' }
@@ -259,42 +268,45 @@ export type FromSlave =
   /** The slave stops now. */
   | { readonly kind: 'leaving' }
   | { readonly kind: 'digests'; readonly items: readonly PartitionDigests[] }
-  /** It replaces what the slave has said before. */
+  /** Replaces the slave's earlier damage report. */
   | ({ readonly kind: 'damaged' } & DamageReport)
   /** The slave has committed entries that its owner lacks, and ends (N6). */
   | { readonly kind: 'other-history' }
-  /** Its disk has failed, so the data in this store must not be trusted again (I3). */
+  /** The slave's disk has failed, so the data in this store must not be trusted again (I3). */
   | { readonly kind: 'failed'; readonly why: string };
 
 export interface Welcome {
   readonly kind: 'registered';
   readonly clusterId: string;
   readonly view: WireView;
-  /** Whether it decides what becomes of damaged slaves. Earlier versions do not. */
+  /** Whether the coordination server decides what becomes of damaged slaves. Earlier versions do not. */
   readonly tendsDamage?: boolean | undefined;
-  /** Signs the heartbeats of this start of the slave, in hex. It is added when the message is sent. */
+  /** The key that signs the heartbeats of this start of the slave, in hex. It is added when the message is sent. */
   readonly heartbeatKey?: string | undefined;
 }
 
 export type ToSlave =
   | Welcome
   /**
-   * `isFinal`: asking again will not help, so the slave logs the reason and exits. `leader`: HOST:PEER_PORT of the server that
-   * would take it.
+   * The registration is refused. With `isFinal`, asking again will not help, so the slave logs the reason and exits.
+   * `leader` is the HOST:PEER_PORT of the server that would accept the slave.
    */
   | {
       readonly kind: 'refused';
-      /** To a coordination server that a forced quorum has given up (J13). */
+      /** Tells a coordination server to resign, because a forced quorum has given it up (J13). */
       readonly mustResign?: boolean | undefined;
       readonly why: string;
       readonly isFinal: boolean;
       readonly leader?: string | undefined;
-      /** Its directory is an old or a second copy of a store, and must never be used (I2). */
+      /** The slave's directory is an old or a second copy of a store, and must never be used (I2). */
       readonly isStale?: boolean | undefined;
       /** The slave's directory has writes that the cluster lacks, and must be kept as it is (N6). */
       readonly hasOtherHistory?: boolean | undefined;
     }
-  /** The time of the other slaves, which contradicts this one's clock. Left out: that clock is believed (U7). */
+  /**
+   * The time of the other slaves, which contradicts this slave's clock. Without `wallMs`, the slave uses its own clock
+   * (U7).
+   */
   | { readonly kind: 'clock'; readonly wallMs?: number | undefined }
   /** The feature version is about to rise, so the slave is to mark its directory with this format. */
   | { readonly kind: 'store-format'; readonly format: number }
@@ -316,7 +328,7 @@ export type ToSlave =
     }
   | { readonly kind: 'drop-grow'; readonly partition: Partition; readonly epoch: Epoch }
   | { readonly kind: 'wish'; readonly partitions: readonly MembersRequest[] }
-  /** Those of the partitions in question of which the slave is still the owner. */
+  /** The answer to `confirm`: the partitions that the slave still owns, among those it asked about. */
   | { readonly kind: 'confirmed'; readonly askedAt: Instant; readonly partitions: readonly Partition[] }
   /** An operator wants the slave to vote against all writes, or no longer to (two-phase). */
   | { readonly kind: 'veto'; readonly isOn: boolean }
@@ -341,7 +353,7 @@ export type ToSlave =
   | { readonly kind: 'drained' }
   /** No partition waits for the slave any more, so it may stop. */
   | { readonly kind: 'stepped-down' }
-  /** These slaves are alive, but will answer late (B2). It is said again for as long as that lasts. */
+  /** The listed slaves are alive, but will answer late (B2). The message is repeated as long as they are busy. */
   | { readonly kind: 'busy'; readonly slaves: readonly SlaveId[] }
   /** This slave has died of the command with this fingerprint. Nobody else is to run it (B4). */
   | { readonly kind: 'quarantine'; readonly slave: SlaveId; readonly command: number }
@@ -349,7 +361,10 @@ export type ToSlave =
   | { readonly kind: 'functions-done'; readonly number: number; readonly refusal?: string | undefined }
   /** A majority of the members has other data at a position than this slave, so its table is damaged (K7). */
   | { readonly kind: 'diverged'; readonly partition: Partition }
-  /** No member that is less damaged can take these partitions over from this damaged slave, so its clients need not wait (K3). */
+  /**
+   * No less damaged member can take over these partitions from this slave, so its clients need not wait for a failover
+   * (K3).
+   */
   | { readonly kind: 'irreplaceable'; readonly partitions: readonly Partition[] }
   /** Others have all that this damaged slave holds. It sets its data aside, and joins again as an empty store (K4). */
   | { readonly kind: 'rebuild' }

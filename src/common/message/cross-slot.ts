@@ -1,10 +1,10 @@
 /** A gateway has refused a command because its keys are in different partitions. The leader makes an event of that. */
 export interface CrossSlot {
-  /** Its name. */
+  /** The command's name. */
   readonly command: string;
-  /** Its user, address and name, as printable text. */
+  /** The client's user, address and name, as printable text. */
   readonly client: string;
 }
 
-/** An application has many connections, which differ only in their ports. */
+/** Strips the ports, so that the many connections of one application count as one client. */
 export const withoutPorts = (text: string): string => text.replaceAll(/:\d+\b/g, '');

@@ -9,12 +9,12 @@ export interface LinkDelay {
 
 export interface HealthReport {
   readonly kind: 'health';
-  /** By the slave's monotonic clock. */
+  /** When the report was made, by the slave's monotonic clock. */
   readonly atMs: number;
-  /** The time that the slave believes unless it is told otherwise (W4), and the one that its system shows. */
+  /** `wallMs` is the slave's own steady wall time (W4); `systemWallMs` is what its system clock shows. */
   readonly wallMs: number;
   readonly systemWallMs: number;
-  /** The time that it uses, if it was told otherwise. */
+  /** The time that the slave uses instead, if the coordination server has overruled its clock. */
   readonly toldWallMs?: number | undefined;
   /** How long the last commits took. Left out if none was measured lately. */
   readonly diskMs?: number | undefined;
@@ -22,9 +22,9 @@ export interface HealthReport {
   readonly nextMs?: number | undefined;
   /** The links that were measured lately. */
   readonly links: readonly LinkDelay[];
-  /** The longest stall of its event loop since the last report. */
+  /** The longest stall of the slave's event loop since the last report. */
   readonly lagMs?: number | undefined;
-  /** Answers to its heartbeats do not arrive. */
+  /** The slave gets no answers to its heartbeats. */
   readonly isUnanswered?: boolean | undefined;
 }
 
@@ -45,10 +45,10 @@ export type Sickness = (typeof SICKNESSES)[number];
 export const severityOf = (sickness: Sickness | undefined): number =>
   sickness === undefined ? 0 : 1 + SICKNESSES.indexOf(sickness);
 
-/** Whether writes would wait for such a member in vain. */
+/** Whether writes would wait in vain for a member with this sickness. */
 export const isBlocking = (sickness: Sickness | undefined): boolean =>
   sickness === 'network' || sickness === 'disk-hung';
 
-/** Whether such a member slows down the others. */
+/** Whether a member with this sickness slows down the others. */
 export const isSlowing = (sickness: Sickness | undefined): boolean =>
   sickness === 'disk-slow' || isBlocking(sickness);

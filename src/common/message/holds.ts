@@ -5,8 +5,8 @@ export const HOLDS_MAX = 16;
 
 export interface Hold {
   /**
-   * `too-few`: those present could not acknowledge a write, and no slave can be added. `rebooted`: the only one present has lost
-   * power. `damaged`: all that are present have damaged data. Later versions may have others.
+   * `too-few`: the present members could not acknowledge a write, and no slave can be added. `rebooted`: the only
+   * present member has lost power. `damaged`: all present members have damaged data. Later versions may add reasons.
    */
   readonly reason: string;
   readonly partitions: number;

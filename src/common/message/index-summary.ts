@@ -4,7 +4,9 @@ import { quoted } from '../text/quoted.ts';
 import { hash32 } from '../util/hash.ts';
 import { list, number, oneOf, optional, record, text } from '../wire/shape.ts';
 
-/** Further indexes are only counted. Each listed one is four series of metrics for each slave. */
+/**
+ * The most indexes that are listed; the rest are only counted. Each listed index costs four metric series per slave.
+ */
 const LISTED_MAX = 100;
 const TEXT_BYTES_MAX = 80;
 /** An escaped byte has up to four characters, and a cut text ends in a hash. */
@@ -14,7 +16,10 @@ export interface IndexSummary {
   readonly counts: Readonly<Record<IndexState, number>>;
   /** The memory of all indexes. */
   readonly bytes: number;
-  /** Those that are not ready come first, then those with failures, then the largest. Their texts are escaped as in redis-cli. */
+  /**
+   * Indexes that are not ready come first, then those with failures, then the largest. Their texts are escaped as in
+   * redis-cli.
+   */
   readonly listed: readonly IndexReport[];
 }
 
@@ -52,7 +57,7 @@ const byUrgency = (a: IndexReport, b: IndexReport): number =>
   Math.sign(b.failures) - Math.sign(a.failures) ||
   b.bytes - a.bytes;
 
-/** Behind its colon an error may quote a document, which a reader of the status need not have the right to see. */
+/** Cuts the error at its colon: the rest may quote a document that a reader of the status has no right to see. */
 const published = ({ name, progress, lastFailure, ...figures }: IndexReport): IndexReport => ({
   name: printable(name),
   progress: Math.min(progress, 1),
@@ -60,7 +65,7 @@ const published = ({ name, progress, lastFailure, ...figures }: IndexReport): In
   ...(lastFailure !== undefined && { lastFailure: printable(lastFailure.split(':', 1).join('')) }),
 });
 
-/** The hash keeps long names apart, as the labels of metrics must be. */
+/** Escapes and truncates a text. A hash keeps truncated names distinct, as metric labels must be. */
 function printable(bytes: string): string {
   const start = quoted(Buffer.from(bytes.slice(0, TEXT_BYTES_MAX), 'latin1')).slice(1, -1);
   return bytes.length > TEXT_BYTES_MAX ? `${start}…${hash32(bytes).toString(16)}` : start;

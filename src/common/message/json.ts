@@ -1,7 +1,9 @@
 /** Decodes JSON that another program sent. */
 import { REFUSED, type Shape } from '../wire/shape.ts';
 
-/** The result has all fields, including those that the shape does not know. Undefined: the text is not valid. */
+/**
+ * The decoder keeps all fields, including those that the shape does not know. It returns undefined for invalid text.
+ */
 export const decoderOf =
   <T>(shape: Shape<T>) =>
   (json: string): T | undefined => {

@@ -1,8 +1,9 @@
 /**
  * The error for a client whose order (users, functions, `maxmemory`, a stage, `PIAZZA DRAIN` and the like) has not ended with `OK`.
  *
- * Between servers, the reason travels as a sentence. Most sentences mean that nothing was done. Those below mean that the order is
- * journaled, or may be. Servers of all versions say them and know them by their start, which must stay.
+ * Between servers, the reason travels as a sentence. Most sentences mean that nothing was done. Those below mean that
+ * the order is journaled, or may be. Servers of all versions recognize them by their first words, which must not
+ * change.
  */
 import { uncertain } from '../fault.ts';
 import { Failure } from '../reply.ts';
@@ -16,7 +17,7 @@ export const LEADER_GONE = 'the leading coordination server is gone';
 /** A slave has sent the order, and gets no answer. */
 export const LEADER_SILENT = 'the coordination server has not answered';
 
-/** The order is durable, and these servers may not go by it yet (`coordination/membership/order.ts`). */
+/** The order is durable, but some servers may not have applied it yet (`coordination/membership/order.ts`). */
 const UNHEARD = /^(?:the \w+ have changed, but )?some (?:slaves|coordination servers) have not confirmed /;
 
 /** A slave was told to veto, and has not said that it does. */

@@ -3,18 +3,18 @@ import type { MachineStatus, ServerStatus, SlaveStatus, Status } from './admin.t
 import type { Usage } from './usage.ts';
 
 export interface ProcessReport {
-  /** The address of its machine, as in `Status.machines`. */
+  /** The address of the process's machine, as in `Status.machines`. */
   readonly machine: string;
-  /** A `piazza-server` has both. Their states and partitions tell its roles. */
+  /** A `piazza-server` has both `server` and `slave`. Their states and partitions tell its roles. */
   readonly server: ServerStatus | undefined;
   readonly slave: SlaveStatus | undefined;
   readonly isAlive: boolean;
   readonly version: string | undefined;
-  /** Undefined if it is dead, has not reported lately, or is of an earlier version. */
+  /** Undefined if the process is dead, has not reported lately, or is of an earlier version. */
   readonly usage: Usage | undefined;
 }
 
-/** In the order of the machines. A leader of an earlier version names only slaves. */
+/** The rows, in the order of the machines. A leader of an earlier version lists only slaves. */
 export function processReportsOf({ machines, slaves }: Status): readonly ProcessReport[] {
   if (machines === undefined) return slaves.map((slave) => reportOf(slave.address, undefined, slave));
   const byId = new Map(slaves.map((slave) => [slave.id, slave]));
@@ -41,5 +41,5 @@ const reportOf = (machine: string, server?: ServerStatus, slave?: SlaveStatus): 
   usage: slave?.usage ?? server?.usage,
 });
 
-/** Of how many partitions it is a member. */
+/** The number of partitions of which the slave is a member. */
 export const replicasAt = ({ own, previous }: SlaveStatus): number => own.partitions + previous.partitions;

@@ -14,7 +14,10 @@ import type { WireView } from '../view.ts';
 import type { VoterClaim, Program } from './control.ts';
 import type { UsageReport } from './usage.ts';
 
-/** How often each says that it is there, and how long it may be silent. A machine that is gone closes no connection. */
+/**
+ * How often each server sends a sign of life, and how long it may be silent. A machine that is gone closes no
+ * connection.
+ */
 export const SIGN_EVERY_MS = 2_000;
 export const SILENCE_MS = 5_000;
 
@@ -24,7 +27,7 @@ export interface ServerPorts {
   readonly peerPort: number;
   readonly httpPort: number;
   readonly sentinelPort?: number | undefined;
-  /** The host for clients, if that is another. */
+  /** The host for clients, if it differs from the link's address. */
   readonly advertise?: string | undefined;
 }
 
@@ -33,47 +36,62 @@ export type ServerFront = Address & Pick<ServerPorts, 'sentinelPort'>;
 
 export interface ServerHello extends ServerPorts {
   readonly kind: 'attend';
-  /** Undefined: its directory knows no cluster. */
+  /** Undefined if the sender's directory belongs to no cluster. */
   readonly clusterId: string | undefined;
-  /** Of its metadata log. Left out if it has none, and by 0.1.0. */
+  /** The epochs of the sender's metadata log. Omitted if it has no log, and by version 0.1.0. */
   readonly history?: EpochHistory | undefined;
   /** Names this start of the server. */
   readonly start: string;
   readonly program: Program;
-  /** Its own directory. */
+  /** The sender's own directory, as a voter. */
   readonly keeper: VoterClaim;
-  /** Whether it hears a leader, leads (J9) or abstains (U6), or only knows from its slaves that there is a cluster (J12). */
+  /**
+   * True if the sender hears a leader, leads (J9), abstains (U6), or only knows from its slaves that there is a cluster
+   * (J12).
+   */
   readonly isLed: boolean;
   /** The slave that runs in the same process, if there is one. */
   readonly beside?: SlaveId | undefined;
-  /** Left out if it has none, and by the release before. */
+  /** Omitted if the sender has no zone, and by the previous release. */
   readonly zone?: string | undefined;
-  /** Of its gateway (`redis/pubsub/mesh.ts`). Left out by the release before, and where there is a slave beside it. */
+  /**
+   * The name of the sender's gateway in the pub/sub mesh (`redis/pubsub/mesh.ts`). Omitted by the previous release, and
+   * if a slave runs in the same process.
+   */
   readonly meshName?: string | undefined;
 }
 
 export interface DeclaredLines {
   readonly kind: 'replace';
-  /** Without the rules that change nothing. Servers of all versions tell by these whether a configuration has changed. */
+  /**
+   * The ACL lines without rules that change nothing. Servers of all versions compare them to detect a changed
+   * configuration.
+   */
   readonly lines: readonly string[];
-  /** With those rules. Left out if there are none, and by the release before. */
+  /** The lines including rules that change nothing. Omitted if there are no such rules, and by the previous release. */
   readonly fullLines?: readonly string[] | undefined;
 }
 
-/** What a server's configuration says about users: the lines of all, or the words that give `default` its passwords. */
+/**
+ * What a server's configuration says about users: the ACL lines of all users, or the words that give `default` its
+ * passwords.
+ */
 export type DeclaredUsers =
   DeclaredLines | { readonly kind: 'set'; readonly name: string; readonly words: readonly string[] };
 
 export type FromServer =
   | ServerHello
-  /** Follows `attend`, and each change (S4). `users` is left out if its configuration says nothing about them. */
+  /**
+   * Sent after `attend`, and after each change (S4). `users` is omitted if the sender's configuration says nothing
+   * about users.
+   */
   | {
       readonly kind: 'declares';
       readonly users?: DeclaredUsers | undefined;
-      /** Its file was found to say what was in force. */
+      /** The sender's file was found to match the users that were in force. */
       readonly isAdopted?: boolean | undefined;
     }
-  /** Whether it hears a leader, or leads (J9), and by which version of the users it goes (S1). */
+  /** Whether the sender hears a leader or leads (J9), and which version of the users it has applied (S1). */
   | {
       readonly kind: 'hears';
       readonly isLed: boolean;
@@ -82,12 +100,12 @@ export type FromServer =
       readonly history?: EpochHistory | undefined;
       /** By how much a starved leader lengthens its timeouts (U9). 0 from a standby, which must not delay a failover. */
       readonly slackMs?: number | undefined;
-      /** Left out where a slave beside it reports for the process. */
+      /** Omitted if a slave in the same process reports the usage. */
       readonly report?: UsageReport | undefined;
     }
-  /** A client has published this. A character stands for each byte. */
+  /** A message that a client has published, with one character per byte. */
   | { readonly kind: 'published'; readonly words: readonly string[] }
-  /** What a client wants from the leader: the words of a command, with a character for each byte. `by`: who that is. */
+  /** A client's command for the leader, with one character per byte. `by` names the client. */
   | {
       readonly kind: 'errand';
       readonly number: number;
@@ -107,8 +125,9 @@ export interface InfoPart {
 
 export type ToServer =
   /**
-   * The answer to `attend` and `hears`. `store`: the server's own directory. `others`: who else is connected. `info`: what it says
-   * of the cluster in INFO, if it leads. `entry`: its own address in the list of servers, if it knows that.
+   * The answer to `attend` and `hears`. `store` is the answering server's directory, and `others` the other servers
+   * connected to it. `info` is its INFO about the cluster, if it leads. `entry` is its own address in the list of
+   * servers, if known.
    */
   | {
       readonly kind: 'attended';
@@ -117,7 +136,7 @@ export type ToServer =
       readonly info?: readonly InfoPart[] | undefined;
       readonly entry?: string | undefined;
     }
-  /** It leads under this term. Changes follow as `view`, as slaves get them. */
+  /** The sender leads under this term. Changes follow in `view` messages, as for slaves. */
   | ({
       readonly kind: 'leads';
       readonly term: number;
@@ -126,5 +145,8 @@ export type ToServer =
     } & ServerPorts)
   /** The partitions without a living full replica. */
   | { readonly kind: 'lost'; readonly partitions: readonly Partition[] }
-  /** `reply`: as a client gets it, with a character for each byte. Undefined: there is no such command. */
+  /**
+   * The answer to `errand`. `reply` is encoded for the client, with one character per byte; undefined if there is no
+   * such command.
+   */
   | { readonly kind: 'done'; readonly number: number; readonly reply?: string | undefined };

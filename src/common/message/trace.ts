@@ -10,16 +10,16 @@ import type { Reply } from '../reply.ts';
 import { integer, list, number, optional, record, text } from '../wire/shape.ts';
 import { decoderOf } from './json.ts';
 
-/** Something that happened so long after the span began. */
+/** An event, `ms` after the start of its span. */
 export interface Mark {
   readonly what: string;
   readonly ms: number;
 }
 
 export interface Span {
-  /** Who measured it. */
+  /** The process that measured the span. */
   readonly by: string;
-  /** For a slave. */
+  /** Only a slave's span has a partition and an epoch. */
   readonly partition?: number | undefined;
   readonly epoch?: number | undefined;
   readonly tookMs: number;
@@ -27,8 +27,8 @@ export interface Span {
 }
 
 /**
- * How long writes took on average: of those that were measured, how many they are, and how many microseconds they took
- * together from their arrival until they were in the owner's log, on its disk, and committed.
+ * Sums from which mean write times are computed: the number of measured writes, and their total microseconds from
+ * arrival until they were in the owner's log, on its disk, and committed.
  */
 export interface WriteTimes {
   readonly writes: number;
@@ -63,7 +63,7 @@ const span = record<Span>({
 
 export const decodeSpans = decoderOf(list(span, SPANS_MAX));
 
-/** The command's own reply, and its spans. Undefined: the command was answered without a trace. */
+/** The command's own reply, and its spans. Undefined if the answer has no trace. */
 export function tracedIn(answer: Reply): readonly [reply: Reply, spans: readonly Span[]] | undefined {
   const [reply, json] = Array.isArray(answer) ? (answer as readonly Reply[]) : [];
   const spans = Buffer.isBuffer(json) ? decodeSpans(json.toString()) : undefined;
@@ -72,5 +72,5 @@ export function tracedIn(answer: Reply): readonly [reply: Reply, spans: readonly
 
 export const encodeSpans = (spans: readonly Span[]): Buffer => Buffer.from(JSON.stringify(spans));
 
-/** In thousandths of a millisecond. Nothing here is measured more exactly. */
+/** Rounds milliseconds to three decimals. Nothing here is measured more exactly. */
 export const rounded = (ms: number): number => Math.round(ms * 1_000) / 1_000;

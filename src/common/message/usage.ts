@@ -18,7 +18,7 @@ export const USAGE_EVERY_MS = 2_000;
 /** An older report is not shown. */
 export const USAGE_AGE_MS_MAX = 5 * USAGE_EVERY_MS;
 
-/** Of each list of names. The most frequent ones are reported. */
+/** The maximum length of each list of names. The most frequent names are reported. */
 export const NAMES_MAX = 32;
 export const NAME_LENGTH_MAX = 64;
 
@@ -28,15 +28,15 @@ export interface NamedCount {
   readonly count: number;
 }
 
-/** What keeps strangers from its ports for clients. */
+/** What protects a server's client ports from strangers. */
 export interface Guards {
-  /** Whether one of them listens beyond loopback. */
+  /** Whether any client port listens beyond loopback. */
   readonly isExposed: boolean;
   /** Whether a client needs a password, or a certificate of its own. */
   readonly needsLogin: boolean;
   /** `--protected-mode`. */
   readonly isProtected: boolean;
-  /** When the certificate that it shows expires, in milliseconds since 1970. Left out if it has none. */
+  /** When the server's certificate expires, in milliseconds since 1970. Omitted if it has none. */
   readonly certificateExpiresAt?: number | undefined;
 }
 
@@ -53,39 +53,45 @@ export interface PauseState {
 
 /** Counts are since the start of the process. CONFIG RESETSTAT resets those of errors and unknown commands. */
 export interface Usage {
-  /** Resident; on Linux without the mapped pages of files. */
+  /** Resident memory; on Linux without the mapped pages of files. */
   readonly memoryBytes: number;
-  /** The limit of its container, or the memory of its machine. */
+  /** The container's limit, or the machine's memory. */
   readonly memoryLimitBytes: number;
   /** Left out by servers of earlier versions. */
   readonly uptimeMs?: number | undefined;
-  /** Connected now. Other servers do not count. */
+  /** The clients connected now, not counting other servers. */
   readonly clients: number;
   /** As `total_commands_processed` in INFO: at a slave also those that gateways have forwarded. */
   readonly commands: number;
-  /** Error replies to its clients, by code, as in INFO errorstats. The most frequent one is first. */
+  /** Error replies to clients, by code, as in INFO errorstats. The most frequent code is first. */
   readonly errors: readonly NamedCount[];
-  /** By name, in lower case. They count as `ERR`, too. */
+  /** Unknown commands, by lower-case name. They count as `ERR`, too. */
   readonly unknownCommands: readonly NamedCount[];
   /** Left out unless CLIENT PAUSE is in force. */
   readonly pause?: PauseState | undefined;
   /** Left out by servers of earlier versions. */
   readonly guards?: Guards | undefined;
-  /** The host names of its peers for which DNS does not work. Left out if there are none. */
+  /** The host names of peers for which DNS does not work. Omitted if there are none. */
   readonly dns?: readonly TroubledName[] | undefined;
-  /** The file system of its directory. Left out if it has none, or cannot read it. */
+  /** The file system of the server's directory. Omitted if there is no directory, or it cannot be read. */
   readonly disk?: Space | undefined;
-  /** What its keys take in the store, replicas included. Left out without a disk. This and what follows is only a slave's. */
+  /**
+   * The size of the keys in the store, replicas included. Omitted without a disk. Only slaves report this field and the
+   * following ones.
+   */
   readonly dataBytes?: number | undefined;
-  /** What its own partitions count against `maxmemory`. Left out if there is no bound. */
+  /** How much the owned partitions count against `maxmemory`. Omitted if there is no bound. */
   readonly usedBytes?: number | undefined;
-  /** Whether that is above its share, with nothing to evict: writes get OOM. Left out by earlier versions. */
+  /**
+   * Whether `usedBytes` exceeds the slave's share with nothing to evict, so that writes get OOM. Left out by earlier
+   * versions.
+   */
   readonly isOutOfMemory?: boolean | undefined;
-  /** Changed by committed entries, as owner or follower. */
+  /** The records changed by committed entries, as owner or follower. */
   readonly appliedRecords?: number | undefined;
-  /** Of tables that were flushed or wiped, and are still to be deleted. */
+  /** The records of flushed or wiped tables that are still to be deleted. */
   readonly leftoverRecords?: number | undefined;
-  /** Scripts that an error has undone after they had written. */
+  /** Scripts whose writes were rolled back after an error. */
   readonly undoneScripts?: number | undefined;
   readonly evictedKeys?: number | undefined;
   readonly expiredKeys?: number | undefined;
@@ -98,15 +104,17 @@ export interface Usage {
   /** The mean time of a write to the log, with its fsync, in the last minute. Left out if there was none. */
   readonly fsyncMs?: number | undefined;
   readonly fsyncDurations?: Histogram | undefined;
-  /** Of the writes that it has sampled as their owner: from their arrival until they were committed. */
+  /** The time from arrival to commit, for the writes that the slave has sampled as owner. */
   readonly writeDurations?: Histogram | undefined;
-  /** How far its wall clock is ahead of the leader's; negative if it is behind. The leader adds this. */
+  /**
+   * How far the process's wall clock is ahead of the leader's; negative if it is behind. The leader adds this field.
+   */
   readonly clockOffsetMs?: number | undefined;
 }
 
 export interface UsageReport {
   readonly usage: Usage;
-  /** When it was sent, in milliseconds since 1970 by the sender's clock. */
+  /** When the report was sent, in milliseconds since 1970 by the sender's clock. */
   readonly wallMs: number;
 }
 

@@ -1,4 +1,7 @@
-/** The shapes of some values in messages. They stand apart from their types, which the dashboard uses without any shape. */
+/**
+ * Validators (shapes) for some values in messages. They are kept apart from their types' files, which the dashboard
+ * imports without validators.
+ */
 import { BUCKETS, type Histogram } from '../histogram.ts';
 import type { EpochHistory, LostEpochs } from '../journal/forced-quorum.ts';
 import { ID_LENGTH_MAX, type Move, STAGES } from '../move.ts';

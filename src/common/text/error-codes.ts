@@ -1,4 +1,7 @@
-/** The first words of errors that may be shown to anybody. A script can put its users' data in that place. */
+/**
+ * The error codes that may be shown to anybody. Others are hidden, since a script can put user data into an error's
+ * first word.
+ */
 import { faults } from '../fault.ts';
 
 const OF_REDIS =
@@ -7,6 +10,6 @@ const OF_REDIS =
 
 const KNOWN: ReadonlySet<string> = new Set([...OF_REDIS.split(' '), ...Object.keys(faults)]);
 
-/** `code` may be followed by the cause of an unknown outcome. */
+/** Maps unknown codes to `OTHER`. `code` may be followed by the cause of an UNCERTAIN error. */
 export const publicCodeOf = (code: string): string =>
   KNOWN.has(code.split(' ', 1)[0] ?? '') ? code : 'OTHER';

@@ -1,9 +1,9 @@
 /** Says in time that a certificate is about to expire. */
 
-/** Enough to order another one. Those who renew theirs a month early never hear of it. */
+/** Enough time to order a new certificate. Operators who renew a month early never see the notice. */
 const NOTICE_MS = 14 * 86_400_000;
 
-/** Undefined if there is time left. `until` is for people. */
+/** The warning, or undefined if it is not due yet. `until` is the expiry date to display. */
 export function expiryNotice(file: string, until: string, leftMs: number): string | undefined {
   if (leftMs >= NOTICE_MS) return undefined;
   const what = leftMs > 0 ? 'expires on' : 'expired on';

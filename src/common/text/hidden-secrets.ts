@@ -9,7 +9,9 @@ const WITH_VALUE = new RegExp(`^(${SECRET_OPTION}[= ]).*$`, 'is');
 /** The new name of a command is a secret, too. */
 const RENAMING = /^--rename-command$/i;
 
-/** From the login of the first URL to that of the last. A login without a colon is a password. */
+/**
+ * Matches from the password in a word's first URL to the word's last `@`. A login without a colon counts as a password.
+ */
 const IN_URL = /^((?:(?!:\/\/).){0,1024}:\/\/(?:[^:/@]*:)?).*@/s;
 
 /** A rule of `--user` that adds or removes a password. */

@@ -6,11 +6,11 @@
  * The names of machines are not known here (`status/text/machine-words.ts`).
  */
 export interface PhrasePart {
-  /** The words of the ring. */
+  /** The wording for a ring. */
   readonly text: string;
   /** Whether the whole text names a slave or a coordination server. */
   readonly isName?: boolean;
-  /** The words of one Redis, if they differ. */
+  /** The wording for a cluster that acts as one Redis, if it differs. */
   readonly oneRedis?: string;
 }
 
@@ -41,7 +41,7 @@ export const partitionsPhrase = (count: number): Phrase =>
 export const joined = (items: readonly Phrase[], separator = ', '): Phrase =>
   items.flatMap((item, index) => [...partsOf(index === 0 ? '' : separator), ...partsOf(item)]);
 
-/** The words of the ring, which logs and JSON have. */
+/** Renders the wording for a ring, which logs and JSON use. */
 export const ringText = (said: Phrase): string =>
   partsOf(said)
     .map(({ text }) => text)

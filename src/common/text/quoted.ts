@@ -20,7 +20,7 @@ const FORMS = Array.from(
     (isPlain(byte) ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`),
 );
 
-/** Each form as up to four bytes, the first one lowest. */
+/** Each of `FORMS` packed into a little-endian word of up to four bytes. */
 const PACKED = Uint32Array.from(FORMS, (form) => Buffer.from(form.padEnd(4)).readUInt32LE());
 const LENGTHS = Uint8Array.from(FORMS, ({ length }) => length);
 

@@ -5,7 +5,7 @@ export function addTo<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
   else list.push(value);
 }
 
-/** Appends all of them. `push(...values)` puts them on the stack, and some hundred thousand end the process. */
+/** Appends all values. `push(...values)` would overflow the stack with a few hundred thousand. */
 export function addAll<V>(list: V[], values: Iterable<V>): void {
   for (const value of values) list.push(value);
 }

@@ -19,7 +19,7 @@ export function fnv1a(text: string): number {
   return hash >>> 0;
 }
 
-/** The same value as for a text that has one character for each of these bytes. */
+/** Like `fnv1a` of the text that has one character for each of these bytes. */
 export function fnv1aOfBytes(bytes: Buffer, from: number, to: number): number {
   let hash = FNV_OFFSET;
   for (let at = from; at < to; at += 1) hash = Math.imul(hash ^ (bytes[at] as number), FNV_PRIME); // In bounds.

@@ -1,6 +1,6 @@
 /**
- * Finds the fields of a JSON object as they are written. `JSON.parse` cannot tell them: of two fields with one name it keeps the
- * last, and it rounds a number that JavaScript cannot hold.
+ * Finds the fields of a JSON object as they are written. `JSON.parse` loses that: of two fields with one name it keeps
+ * the last, and it rounds a number that JavaScript cannot hold.
  *
  *     {"key":"a","value":1.0,"value":12345678901234567890}   →   key "a", value 1.0, value 12345678901234567890
  */

@@ -1,8 +1,8 @@
 /**
- * A large value passes through several buffers, most of which are garbage a moment later. Left to itself, the collector frees them
- * so late that a server needs twice the memory. So whoever is about to make such a buffer says so here.
+ * Triggers a garbage collection before a large allocation. A large value passes through several buffers, most of which
+ * are garbage a moment later. Left to itself, the collector frees them so late that a server needs twice the memory.
  *
- * No result depends on it, so a machine that does so stays deterministic.
+ * No result depends on the collection, so state machines stay deterministic.
  */
 
 const LARGE_BYTES = 24 << 20;

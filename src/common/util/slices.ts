@@ -2,7 +2,7 @@
 import { allocate } from './large-buffers.ts';
 import { noteProgress } from '../progress.ts';
 
-/** To copy, sum or write so much takes some milliseconds. */
+/** Copying, checksumming or writing one slice takes a few milliseconds. */
 export const SLICE_BYTES = 4 << 20;
 
 export function* slicesOf(bytes: Buffer): Iterable<Buffer> {

@@ -22,7 +22,7 @@ export class TextSet implements Iterable<string> {
     this.#texts.set(text, text);
   }
 
-  /** Returns whether it was there. */
+  /** Returns whether the text was in the set. */
   delete(text: string): boolean {
     return this.#texts.delete(text);
   }

@@ -1,11 +1,12 @@
 /** Reads the message and the code of anything that was thrown, even if it is not an `Error`. */
 
-/** Of several errors that stand for one, so many are told. A name rarely has more addresses. */
+/** The most inner errors that a message lists. There is one per address, and a name rarely has more addresses. */
 const TOLD_MAX = 3;
 
 /**
- * Never empty. An error without a message is told by its causes: if a name has several addresses and none answers, Node
- * throws an `AggregateError` that has no message of its own, only an error for each address.
+ * The message of an error, never empty. An error without a message is described by its causes: if a name has several
+ * addresses and none answers, Node throws an `AggregateError` that has no message of its own, only an error for each
+ * address.
  */
 export function messageOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);

@@ -1,4 +1,4 @@
-/** Whole numbers of six bytes, the highest first. Node's own functions for any length take several times as long. */
+/** Big-endian 48-bit integers. Node's variable-length functions take several times as long. */
 const HIGH = 0x1_0000_0000;
 
 export const readU48 = (buffer: Buffer, at: number): number =>

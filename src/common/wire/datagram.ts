@@ -46,7 +46,7 @@ export interface HeartbeatAnswer {
 }
 
 /**
- * The coordination server answers one heartbeat in so many, which is enough for a slave to notice that it is cut off.
+ * The coordination server answers only every nth heartbeat, which is enough for a slave to notice that it is cut off.
  * It always answers the heartbeats of slaves that must register again.
  */
 export const ANSWERED_ONE_IN = 2;
@@ -83,7 +83,7 @@ export function encodeHeartbeat(beat: Heartbeat): Buffer {
   writer.text(bootNonce);
   writer.u48(beat.sequence);
   writer.u48(beat.loopCounter);
-  // The field ends at seven weeks.
+  // A u32 of milliseconds holds at most seven weeks.
   writer.u32(Math.min(LAG_MAX, Math.max(0, Math.round(beat.loopLagMs))));
   writer.u8(unheard.length);
   for (const peer of unheard) writer.text(peer);

@@ -3,10 +3,10 @@
  *
  *     u8 type 1 │ u32 magic "PZZP" │ u16 protocol │ text cluster │ text slave │ 16 store │ text nonce │ u8 urgent │ 96 proof
  *
- * It says who the sender of all later frames is (protocol N3), and which version of the protocol it speaks. All of this
- * stays in the same place in all future versions, and what they add behind it is ignored. So a peer with a version that
- * this one does not speak can be told from a stranger, and so can one of another cluster. Both are mistakes of an
- * operator, which the log must name. This file does not know which slaves exist, and does not check the proof.
+ * The hello says who sends all later frames (protocol N3), and which protocol version the sender speaks. These fields
+ * keep their place in all future versions, and anything appended is ignored. So a peer with an unsupported version, or
+ * from another cluster, can be told from a stranger. Both are mistakes of an operator, which the log must name. This
+ * file does not know which slaves exist, and does not check the proof.
  */
 import type { SlaveId, StoreId } from '../ids.ts';
 import { FieldReader, FieldWriter, PROOF_BYTES, STORE_BYTES, textBytes } from './fields.ts';

@@ -8,7 +8,7 @@ import type { Configuration } from '../view.ts';
 /** The largest number of slaves for which the messages are designed. */
 export const MEMBERS_MAX = 1_000;
 
-/** Whether its members are different slaves, and there are none under epoch 0. */
+/** Whether the members are distinct slaves, and epoch 0 has none. */
 export function isSound({ epoch, members }: Configuration): boolean {
   if (epoch === 0) return members.length === 0;
   return new Set(members.map(({ slave }) => slave)).size === members.length;

@@ -11,10 +11,10 @@ const LOOK_EVERY_MS = 250;
 
 const lateness: Lateness = new Map();
 
-/** Of the leader, as it has said. */
+/** The lateness that the leader has reported. */
 const reported: Lateness = new Map();
 
-/** For a server's program, once in each thread. Without it, there is never any slack. */
+/** Starts measuring. A server calls this once in each thread; otherwise the thread's own slack stays 0. */
 export function watchLateness(): void {
   let lookedAt = now();
   setInterval(() => {
@@ -25,7 +25,10 @@ export function watchLateness(): void {
 
 export const ownSlackMs = (): number => slackOf(lateness, now());
 
-/** A leader has far more to do than a standby on the same machine, whose timers may all be in time. */
+/**
+ * Records the leader's slack. A leader has far more to do than a standby on the same machine, whose own timers may all
+ * be on time.
+ */
 export function noteSlackElsewhere(ms: number): void {
   noteSlack(reported, ms, now());
 }
@@ -33,7 +36,7 @@ export function noteSlackElsewhere(ms: number): void {
 /** How much longer than usual an answer may take at present. */
 export const slackMs = (): number => Math.max(ownSlackMs(), slackOf(reported, now()));
 
-/** Calls `then` after `ms`, and the slack that there is by then. Returns what cancels it. */
+/** Calls `then` after `ms` plus the slack that applies by then. Returns a function that cancels the timer. */
 export function afterSlack(ms: number, then: () => void): () => void {
   let timer = setTimeout(() => {
     const moreMs = slackMs();

@@ -19,7 +19,7 @@ import { described, presetText } from '../setting-text.ts';
 import { packageVersion } from '../../io/version.ts';
 import { messageOf } from '../../util/thrown.ts';
 
-/** `piazza-client` is not among them: it has commands, and a command line of its own. */
+/** The servers. `piazza-client` has subcommands, and its own command-line parser. */
 type ServerName = Exclude<ProgramName, 'piazza-client'>;
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -74,8 +74,8 @@ export function endWith(program: ServerName, outcome: Exclude<Words, { readonly 
 }
 
 /**
- * Does the same without printing or exiting. Of the outside world it only reads the file that `--config` names, and looks whether
- * files exist.
+ * Like `loadConfig`, but neither prints nor exits. Its only I/O is to read the file that `--config` names, and to check
+ * whether files exist.
  */
 export function readCommandLine<Name extends ServerName>(
   program: Name,
@@ -103,7 +103,7 @@ export function settingsFileOf(
   return typeof file === 'string' ? file : { file };
 }
 
-/** The help of a program that splits its words itself. */
+/** The help text for a program that parses its arguments itself. */
 export function helpOf(program: ServerName, wording: Wording): string {
   const words = split(programs[program], ['--help'], wording);
   return words.kind === 'print' ? words.text : '';
@@ -161,7 +161,7 @@ function parser(program: Program, { usage, epilogue }: Wording): ReturnType<type
   for (const group of groups) {
     for (const setting of settings.filter((one) => one.group === group)) {
       parsing = parsing.option(setting.option, yargsOption(setting));
-      // Not as an alias of yargs, which would forget under which name a value was given.
+      // A hidden option instead of a yargs alias, which would forget under which name a value was given.
       if (setting.alias !== undefined)
         parsing = parsing.option(setting.alias, { string: true, hidden: true });
     }
@@ -171,7 +171,7 @@ function parser(program: Program, { usage, epilogue }: Wording): ReturnType<type
     describe: 'a JSON file of settings: { "port": 7000 }',
     group: 'General',
   });
-  // Those of yargs have two columns, and a long command would wrap into the second.
+  // yargs would print examples in two columns, and a long command would wrap into the second.
   const examples = program.examples.map(([command, what]) => `  # ${what}\n  ${command}\n`);
   return parsing.epilogue(`Examples:\n${examples.join('')}\n${epilogue}`);
 }

@@ -3,7 +3,7 @@
  *
  *     ready ─► read into a buffer that all share ─► handled ─► written pieces ─► end of the turn ─► sent in one call
  *
- * What the system does not take is sent as soon as it takes more.
+ * Bytes that the kernel does not accept are sent as soon as the socket is writable again.
  */
 import { Socket } from 'node:net';
 
@@ -20,7 +20,7 @@ import {
 } from './socket.ts';
 import { BROKEN, type Client, GONE, LATER, READABLE, WRITABLE } from './system.ts';
 
-/** The most that one client may bring in a turn. */
+/** The most bytes that one read takes from a client. */
 const INPUT_BYTES = 64 * 1024;
 
 /** Short pieces are joined, since a copy costs less than another call. */
@@ -32,7 +32,7 @@ const ACCEPTED_MAX = 100;
 /** How long to wait when no client can be accepted, for instance because the machine has too many files open. */
 const FULL_MS = 100;
 
-/** Nothing is ever added to it. */
+/** A shared empty list, which is never appended to. */
 const NOTHING: Buffer[] = [];
 
 export function epollSockets(epoll: Epoll): Sockets {
@@ -51,7 +51,7 @@ export function epollSockets(epoll: Epoll): Sockets {
       // Node resolves the host and binds the port. A client that connects before we take over stays with Node.
       const { server, door: ofNode } = await openServer(options, accept);
       const bound = fileOf(server);
-      // Then Node goes on serving.
+      // Without the file descriptor, Node's own server goes on serving.
       if (bound === undefined) return ofNode;
       const file = epoll.system.adopt(bound, options.keepAliveMs);
       server.close();
@@ -118,12 +118,12 @@ class EpollSocket implements PlainSocket, Watched {
   #events: SocketEvents | undefined;
   /** Written and not sent yet. */
   #waiting: Buffer[] = NOTHING;
-  /** Whether it is sent at the end of this turn. */
+  /** Whether a send is scheduled for the end of this turn. */
   #isDue = false;
-  /** Whether the system takes no more at the moment. */
+  /** Whether the kernel's send buffer is full. */
   #isFull = false;
   #isPaused = false;
-  /** What the system reports of this socket. */
+  /** The epoll events for which this socket is registered. */
   #wanted = 0;
   #hasInputEnded = false;
   #output: 'open' | 'ending' | 'ended' = 'open';

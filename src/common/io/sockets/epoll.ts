@@ -1,17 +1,17 @@
 /**
- * Watches the files of `epoll-sockets.ts`, one batch in each turn of the event loop:
+ * Watches the file descriptors of `epoll-sockets.ts`, one batch in each turn of the event loop:
  *
  *     libuv wakes us ─► what is ready? ─► each is read ─► what was read is handled ─► each sends what it has ─► closed files
  *
- * Node sleeps where it always does, since libuv watches the one file through which the system reports all others.
+ * Node still sleeps in its own event loop: libuv watches our epoll descriptor, which reports all the others.
  *
- * Invariant: a number of a file is not used again within the turn in which the file was closed, so no event is taken
- * for another file's.
+ * Invariant: a descriptor is not reused within the turn in which it was closed, so no event is attributed to the wrong
+ * file.
  */
 import type { System } from './system.ts';
 
 export interface Watched {
-  /** The file is ready for this (`READABLE`, `WRITABLE`, `GONE`). */
+  /** `isReadyFor` is a mask of `READABLE`, `WRITABLE` and `GONE`. */
   onReady(isReadyFor: number): void;
 }
 
@@ -46,7 +46,7 @@ export class Epoll {
     return true;
   }
 
-  /** Watches a file no more, and leaves it open. */
+  /** Stops watching a file, and leaves it open. */
   release(file: number): void {
     this.system.forget(file);
     this.#forget(file);
@@ -66,25 +66,28 @@ export class Epoll {
     else this.system.close(file);
   }
 
-  /** Calls it when everything that is ready has been read, and before anything is sent. */
+  /** Calls `then` after everything that is ready has been read, and before anything is sent. */
   atInputEnd(then: () => void): void {
     if (this.#isReading) this.#atInputEnd.push(then);
     else setImmediate(then);
   }
 
-  /** Calls it behind those of `atInputEnd`, so that what it writes still leaves in this turn. */
+  /** Calls `then` after the callbacks of `atInputEnd`, but early enough that its output is sent in this turn. */
   beforeOutput(then: () => void): void {
     if (this.#beforeOutput === undefined) setImmediate(then);
     else this.#beforeOutput.push(then);
   }
 
-  /** Calls it when everything that is ready has been handled; at once if no turn is under way. */
+  /** Calls `waiting.onTurnEnd` after everything that is ready has been handled; at once if no turn is under way. */
   atTurnEnd(waiting: Waiting): void {
     if (this.#isInTurn) this.#atEnd.push(waiting);
     else waiting.onTurnEnd();
   }
 
-  /** Libuv calls this outside of Node's own handling of events, where errors and promises would be lost. */
+  /**
+   * Defers the turn, because libuv calls this outside Node's own event handling, where errors and promises would be
+   * lost.
+   */
   #onWoken(): void {
     if (this.#isDue) return;
     this.#isDue = true;

@@ -134,7 +134,7 @@ export class NetSocket implements PlainSocket {
   }
 }
 
-/** Undefined if this version of Node does not tell, since it does not promise to. */
+/** The file descriptor, taken from Node's internals. Undefined if this version of Node does not expose it. */
 export function fileOf(holder: Server | Socket): number | undefined {
   const { _handle: handle } = holder as unknown as { readonly _handle?: { readonly fd?: number } };
   return handle?.fd !== undefined && handle.fd >= 0 ? handle.fd : undefined;

@@ -2,7 +2,7 @@
  * Writes to a TLS socket in slices. Node encrypts all that it is given at once, into a copy: for a large value that stalls the event
  * loop for so long that the server looks dead.
  *
- * Invariant: bytes leave in the order of the calls, and the end comes behind the last of them.
+ * Invariant: bytes are sent in the order of the calls, and the socket is ended only after the last byte.
  */
 import type { Writable } from 'node:stream';
 
@@ -12,7 +12,7 @@ import { Deque } from '../../util/deque.ts';
 export const WRITE_BYTES_MAX = 1 << 20;
 
 export class SlicedWrites {
-  /** Not given to the socket yet. */
+  /** The bytes not yet passed to the socket. */
   waitingBytes = 0;
   readonly #socket: Writable;
   readonly #drained: () => void;
@@ -20,7 +20,7 @@ export class SlicedWrites {
   #isWriting = false;
   #isEnding = false;
 
-  /** `drained`: the last slice has been taken. */
+  /** `drained` is called when the socket has taken the last slice. */
   constructor(socket: Writable, drained: () => void) {
     this.#socket = socket;
     this.#drained = drained;
@@ -30,7 +30,10 @@ export class SlicedWrites {
     return this.#isWriting;
   }
 
-  /** False: they are short and nothing waits, so the caller writes them. */
+  /**
+   * Queues the pieces. Returns false instead if they are short and nothing is queued: the caller then writes them
+   * itself.
+   */
   takes(pieces: readonly Buffer[]): boolean {
     const bytes = pieces.reduce((sum, { length }) => sum + length, 0);
     if (!this.#isWriting && bytes <= WRITE_BYTES_MAX) return false;

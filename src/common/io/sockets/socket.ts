@@ -13,9 +13,9 @@ import type { Input } from '../../wire/in-place.ts';
 /** How often this thread has read from any socket. */
 export const socketReads = { count: 0 };
 
-/** What becomes of a socket. Nothing is called after `closed`. */
+/** The callbacks of a socket. None is called after `closed`. */
 export interface SocketEvents {
-  /** How often an epoll socket may be read in one turn, while each read fills the buffer. Left out: once. */
+  /** How often an epoll socket may be read in one turn, as long as each read fills the buffer. Default: once. */
   readonly readsPerTurn?: number;
   /** The bytes are valid only during the call, unless `keepsInput` is true. */
   received(input: Input): void;
@@ -26,8 +26,8 @@ export interface SocketEvents {
   /** Everything was sent, and our side of the connection has ended. */
   finished(): void;
   /**
-   * Called once, after `destroy`, or when both sides have ended or the connection has failed. `error`: the system's name for
-   * that.
+   * Called once: after `destroy`, when both sides have ended, or when the connection has failed. `error` is the
+   * system's name for the failure.
    */
   closed(error?: string): void;
 }
@@ -60,7 +60,7 @@ export interface ClientSocket {
 
 /** A socket whose connection can be taken over. */
 export interface PlainSocket extends ClientSocket {
-  /** The number of its file. The system gives the lowest that is free. Undefined if it is not known. */
+  /** The file descriptor, if it is known. The system always assigns the lowest free one. */
   readonly file: number | undefined;
   /** Gives the connection to somebody else, who reads `unread` first. To be called in `received`. No event follows. */
   release(unread: Buffer): Socket;
@@ -69,7 +69,7 @@ export interface PlainSocket extends ClientSocket {
 /** A port at which clients connect. */
 export interface Door {
   readonly port: number;
-  /** Changes `keepAliveMs` for those who connect from now on. */
+  /** Changes `keepAliveMs` for future connections. */
   keepAliveAfter(ms: number): void;
   /** Accepts no more clients. Those that are connected stay. */
   close(): void;
@@ -82,9 +82,9 @@ export interface DoorOptions {
   /** How many connections the system may hold before we accept them. */
   readonly backlog: number;
   /**
-   * A client's machine may vanish without closing the connection. After so much silence it is asked whether it is there,
-   * and after as much again the connection is closed; with Node's own sockets ten seconds after the first question.
-   * With 0 it is never asked.
+   * The silence after which TCP keep-alive probes begin, since a client's machine may vanish without closing the
+   * connection. If they go unanswered for as long again (ten seconds with Node's own sockets), the connection is
+   * closed. 0 turns probes off.
    */
   readonly keepAliveMs: number;
   /** Called when nobody can be accepted for the moment. `why` is the name of the system's error. */

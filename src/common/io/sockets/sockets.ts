@@ -7,7 +7,7 @@ import { netSockets } from './net-sockets.ts';
 import type { ClientSocket, Sockets } from './socket.ts';
 import { openSystem, READABLE } from './system.ts';
 
-/** After so many turns of the event loop, a file that is ready from the start must have been reported. */
+/** The event-loop turns within which the self-test's readable file must be reported. */
 const TURNS_MAX = 10;
 
 /** The epoll sockets of this process. They are opened once, and never closed. */
@@ -15,7 +15,7 @@ let opening: Promise<void> | undefined;
 let fast: Sockets | undefined;
 let epoll: Epoll | undefined;
 
-/** `auto`: the fastest that work on this machine. */
+/** `auto` chooses the fastest sockets that work on this machine. */
 export async function socketsOf(choice: 'auto' | 'net'): Promise<Sockets> {
   if (choice === 'net') return netSockets;
   opening ??= openFast();
@@ -34,22 +34,22 @@ async function openFast(): Promise<void> {
 
 export const hasEpollSockets = (): boolean => fast !== undefined;
 
-/** A connection that Node has just opened, on the fastest sockets that this process has opened before. */
+/** Moves a connection that Node has just opened to the epoll sockets, if this process has already set those up. */
 export const takeOver = (socket: Socket): ClientSocket => (fast ?? netSockets).takeOver(socket);
 
-/** Calls it when everything that this turn of the event loop brings has been read. */
+/** Calls `then` after all input of this event-loop turn has been read. */
 export function atInputEnd(then: () => void): void {
   if (epoll === undefined) setImmediate(then);
   else epoll.atInputEnd(then);
 }
 
-/** Calls it when all of that has been handled, too. */
+/** Calls `then` after all input of this event-loop turn has been read and handled. */
 export function beforeOutput(then: () => void): void {
   if (epoll === undefined) setImmediate(then);
   else epoll.beforeOutput(then);
 }
 
-/** Whether the event loop tells us of our files. */
+/** A self-test: whether the event loop wakes us when a watched file is ready. */
 async function isReported(epoll: Epoll): Promise<boolean> {
   const heard: number[] = [];
   const file = epoll.system.readableFile();

@@ -1,7 +1,7 @@
 /**
- * What the sockets of `epoll-sockets.ts` ask of Linux, and of the event loop below Node.
+ * The Linux and libuv calls that `epoll-sockets.ts` needs.
  *
- * The one buffer that is kept there (`#handle`) lives as long as the process, because the function that is registered for it
+ * Native code retains only one buffer (`#handle`). It lives as long as the process, because the registered callback
  * refers to it.
  */
 import { constants } from 'node:os';
@@ -31,7 +31,7 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
   arm64: { words: 4, fileAt: 2 },
 };
 
-/** How many files are reported at a time. The others are the first to be reported the next time. */
+/** The most events per `epoll_wait`. Further ready files are reported first by the next call. */
 const EVENTS_MAX = 256;
 
 const CLOSE_ON_EXEC = 0o2_000_000;
@@ -43,18 +43,20 @@ const DUPLICATE = 1_030;
 const NO_SIGNAL = 0x4000;
 const MORE_FOLLOWS = 0x8000;
 const OUR_SIDE = 1;
-/** Level and name of the options that accepted sockets take over from the one that listens. */
+/** Level and name of the socket options that accepted sockets inherit from the listening socket. */
 const KEEP_ALIVE = [1, 9] as const;
 const NO_DELAY = [6, 1] as const;
-/** Silence before the first question, and between the others, in seconds; and how many are not answered at the end. */
+/**
+ * TCP keep-alive options: seconds before the first probe, seconds between probes, and unanswered probes before closing.
+ */
 const KEEP_ALIVE_SECONDS = [6, 4] as const;
 const KEEP_ALIVE_PAUSE = [6, 5] as const;
 const KEEP_ALIVE_QUESTIONS = [6, 6] as const;
-/** As in Redis. */
+/** The number of keep-alive probes, as in Redis. */
 const QUESTIONS = 3;
 const UV_POLL = 8;
 
-/** The size of `struct sockaddr_in6`, the longer of the two. */
+/** The size of `struct sockaddr_in6`, which is larger than its IPv4 counterpart. */
 const ADDRESS_BYTES = 28;
 const IPV6 = 10;
 /** The longest address as text, with a zero behind it. */
@@ -105,7 +107,7 @@ export class System {
   readonly #address = Buffer.alloc(ADDRESS_BYTES);
   readonly #addressBytes = new Int32Array(1);
   readonly #text = Buffer.alloc(ADDRESS_TEXT_BYTES);
-  /** libuv's own state of the watch over our files. */
+  /** The `uv_poll_t` with which libuv watches our epoll descriptor. */
   readonly #handle: Buffer;
   readonly #files: number;
   /** Called when a file is ready. Nothing may be thrown or awaited in it. */
@@ -113,7 +115,7 @@ export class System {
 
   constructor(koffi: Koffi, layout: Layout) {
     const library = koffi.load('');
-    const find = (definition: string): Call => library.func(definition) as Call; // As it is declared there.
+    const find = (definition: string): Call => library.func(definition) as Call; // The cast matches the C declaration.
     this.#layout = layout;
     this.#errno = () => koffi.errno();
     this.#accept = find('int accept4(int, void *, void *, int)');
@@ -152,17 +154,17 @@ export class System {
     else this.#letSleep(this.#handle);
   }
 
-  /** Reports from now on when the file is ready for this. Returns false if the system has no room for more files. */
+  /** Starts watching the file for the `wanted` events. Returns false if the system has no room for more files. */
   watch(file: number, wanted: number): boolean {
     return this.#watch(ADD, file, wanted) === 0;
   }
 
-  /** Reports something else of a file that is watched. */
+  /** Changes the events for which a file is watched. */
   change(file: number, wanted: number): void {
     this.#checked(this.#watch(CHANGE, file, wanted));
   }
 
-  /** Reports nothing more of a file that is watched. */
+  /** Stops watching a file. */
   forget(file: number): void {
     this.#checked(this.#watch(REMOVE, file, 0));
   }
@@ -178,7 +180,7 @@ export class System {
     const { words, fileAt } = this.#layout;
     const events = this.#events;
     const count = this.#wait(this.#files, events, EVENTS_MAX, 0);
-    // Both are within what the system has written.
+    // Both indexes lie within the events that the system has written.
     for (let at = 0; at < count * words; at += words)
       report(events[at + fileAt] as number, events[at] as number);
   }
@@ -193,8 +195,8 @@ export class System {
   }
 
   /**
-   * A second file for the socket that listens behind `file`, so that the first can be closed. Those who connect are
-   * dropped when nothing has been heard of them for twice this time, and answers to them are not held back.
+   * Duplicates the descriptor of a listening socket, so that the original can be closed. Accepted connections get
+   * TCP_NODELAY, and are dropped when the peer has been unreachable for twice `keepAliveMs`.
    */
   adopt(file: number, keepAliveMs: number): number {
     const own = this.#checked(this.#copyFile(file, DUPLICATE, 0));
@@ -212,7 +214,9 @@ export class System {
     this.#option(listening, KEEP_ALIVE_QUESTIONS, QUESTIONS);
   }
 
-  /** Another number for the same file, which stays open when the first is closed. Undefined if there is none left. */
+  /**
+   * Duplicates a file descriptor; the copy stays open when the original is closed. Undefined if no descriptor is left.
+   */
   duplicate(file: number): number | undefined {
     const own = this.#copyFile(file, DUPLICATE, 0);
     return own < 0 ? undefined : own;

@@ -7,13 +7,13 @@ import { codeOf } from '../../util/thrown.ts';
 import { listen } from '../listen.ts';
 import type { Door, DoorOptions, PlainSocket, Sockets } from './socket.ts';
 
-/** What `sun_path` holds. Node would cut a longer path short without a word. */
+/** The capacity of `sun_path`. Node would silently truncate a longer path. */
 const PATH_BYTES_MAX = process.platform === 'linux' ? 107 : 103;
 
 export interface UnixPlace {
-  /** An absolute one. */
+  /** Must be absolute. */
   readonly path: string;
-  /** The permissions of the file. Undefined: those that the umask leaves. */
+  /** The permissions of the file. If undefined, the umask decides. */
   readonly mode: number | undefined;
 }
 
@@ -27,7 +27,7 @@ export async function openUnixDoor(
     throw new Error(`the path of a socket may have ${PATH_BYTES_MAX} bytes at most`);
   await removeStale(path);
   const server = createServer({ allowHalfOpen: true });
-  // Redis names both ends so.
+  // Redis names both ends `path:0`.
   server.on('connection', (socket) => accept(sockets.takeOver(socket, `${path}:0`)));
   await listen(server, { path, backlog });
   server.on('error', (error) => onRefused(codeOf(error) ?? error.message));

@@ -1,6 +1,7 @@
 /**
- * Throttles the TLS handshakes of one port. The answer to a client's hello costs a key and a signature, about a millisecond, and
- * Node gives all answers at once. So it gets a connection only when the hello is there and its turn has come.
+ * Throttles the TLS handshakes of one port. Answering a client's hello costs a key and a signature, about a
+ * millisecond, and Node would answer all hellos at once. So a connection is handed to Node only when its hello has
+ * arrived and its turn has come.
  */
 import type { Socket } from 'node:net';
 import type { Server } from 'node:tls';
@@ -8,7 +9,10 @@ import type { Server } from 'node:tls';
 import { Throttle } from './throttle.ts';
 import { afterSlack } from '../../clocks/io/thread-lateness.ts';
 
-/** In a turn. On a starved machine each takes longer than a slice, and one in a turn is fewer than the servers need. */
+/**
+ * The minimum number of handshakes per event-loop turn. On a starved machine each outlasts a time slice, and servers
+ * need more than one per turn.
+ */
 const HANDSHAKES_MIN = 4;
 
 const HANDSHAKE = 0x16;
@@ -16,8 +20,8 @@ const HEADER_BYTES = 5;
 const RECORD_BYTES_MAX = 16 * 1024;
 
 /**
- * To be called before anybody else listens for the server's connections. One that has not had its turn after `helloMsMax` is reported
- * as Node reports a late handshake, and closed.
+ * Call this before adding any other `connection` listener. A connection that has not had its turn within `helloMsMax`
+ * is closed, and reported like Node's own handshake timeout.
  */
 export function throttleHandshakes(server: Server, helloMsMax: number): void {
   const throttle = new Throttle(undefined, HANDSHAKES_MIN);
@@ -46,7 +50,10 @@ const hasEnded = (socket: Socket): boolean => socket.read(socket.readableLength 
 const lateError = (): Error =>
   Object.assign(new Error('TLS handshake timeout'), { code: 'ERR_TLS_HANDSHAKE_TIMEOUT' });
 
-/** The bytes stay in the socket. What is no record of a handshake is left to TLS to refuse. */
+/**
+ * Calls `then` when the first TLS record has arrived, without consuming it. Anything but a handshake record is left for
+ * TLS to refuse.
+ */
 function afterFirstRecord(socket: Socket, then: () => void): void {
   let wanted = 1;
   let isThere = false;
@@ -64,7 +71,7 @@ function afterFirstRecord(socket: Socket, then: () => void): void {
   });
 }
 
-/** Of the record that begins so, as far as that shows. */
+/** The length of the handshake record that begins with `start`, as far as these bytes show; 0 if they are invalid. */
 function lengthOf(start: Buffer): number {
   if (start[0] !== HANDSHAKE) return 0;
   if (start.length < HEADER_BYTES) return HEADER_BYTES;

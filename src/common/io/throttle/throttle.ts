@@ -15,14 +15,14 @@ const SLICE_MS = 2;
 export class Throttle {
   readonly #now: () => number;
   readonly #waiting = new Deque<() => void>();
-  /** Undefined: no slice has begun in this turn. */
+  /** When this turn's time slice ends. Undefined if none has begun. */
   #sliceEnd: number | undefined;
   #isDue = false;
 
   readonly #piecesMin: number;
   #pieces = 0;
 
-  /** `piecesMin`: so many that have waited are done in a turn, however long they take. */
+  /** `piecesMin` is the number of queued pieces of work that run in each turn, however long they take. */
   constructor(now = (): number => performance.now(), piecesMin = 0) {
     this.#piecesMin = piecesMin;
     this.#now = now;
@@ -71,7 +71,7 @@ export class Pace {
   readonly #resume: () => void;
   #stage: 'free' | 'waiting' | 'due' = 'free';
 
-  /** `resume` is called when its turn has come after a wait. */
+  /** `resume` is called when the connection may go on after a wait. */
   constructor(throttle: Throttle, resume: () => void) {
     this.#throttle = throttle;
     this.#resume = resume;
@@ -81,7 +81,7 @@ export class Pace {
     return this.#stage === 'waiting';
   }
 
-  /** Whether it may do one piece of work now. If not, it waits. */
+  /** Whether the connection may do one piece of work now. If not, it is queued. */
   admits(): boolean {
     if (this.#stage === 'waiting') return false;
     const isAdmitted = this.#stage === 'due' || this.#throttle.admits();

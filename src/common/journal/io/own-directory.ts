@@ -1,6 +1,6 @@
 /**
- * Whose directory of the metadata log (journal) this is: a voter is known by the id of its store (J5), and proves
- * it with its key.
+ * The identity of a directory of the metadata log (journal). A voter is known by the id of its store (J5), and proves
+ * that id with its key.
  *
  *     d │ sealed { store id, its key, start }
  */
@@ -18,11 +18,13 @@ export const JOURNAL_CHECK_MS = 30_000;
 
 /** What a coordination server remembers of its options. */
 export interface KeptOptions {
-  /** The mark of those with which it has last led, or begun to stand by. */
+  /** The fingerprint of the options with which the server last led, or became a standby. */
   readonly options?: string | undefined;
-  /** Earlier versions have kept only the mark. */
+  /** The settled options themselves. Earlier versions kept only the fingerprint. */
   readonly settled?: SettledOptions | undefined;
-  /** While CONFIG REWRITE replaces the file: what is settled if the file has been replaced. */
+  /**
+   * Set while CONFIG REWRITE replaces the config file: the options that count as settled if the replacement took place.
+   */
   readonly writing?: SettledOptions | undefined;
 }
 
@@ -38,7 +40,7 @@ export interface OwnDirectory extends KeptOptions {
   readonly start: number;
 }
 
-/** Names the directory if it is empty, and counts this start. That is durable when the promise resolves. */
+/** Gives an empty directory its identity, and records this start. Both are durable when the promise resolves. */
 export async function takeDirectory(store: OrderedStore): Promise<OwnDirectory> {
   const known = directoryIn(store) ?? { ...newStoreKey(), start: 0 };
   const own = { ...known, start: Math.max(known.start + 1, Math.floor(wallNow())) };
@@ -46,7 +48,7 @@ export async function takeDirectory(store: OrderedStore): Promise<OwnDirectory> 
   return own;
 }
 
-/** Only for a directory that has been taken. They are durable when the promise resolves. */
+/** Stores the options, durably when the promise resolves. `takeDirectory` must have been called. */
 export function keepOptions(store: OrderedStore, kept: KeptOptions): Promise<void> {
   const known = directoryIn(store);
   invariant(known, 'it has a name');
