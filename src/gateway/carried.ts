@@ -1,4 +1,7 @@
-/** `PIAZZA TRACE` and `PIAZZA ONCE` carry a command. The slave gets the words as they came, and the gateway sees to the answer. */
+/**
+ * `PIAZZA TRACE` and `PIAZZA ONCE` wrap another command. The slave gets the arguments unchanged, and the gateway
+ * adjusts the answer.
+ */
 import { encodeSpans, rounded, tracedIn } from '../common/message/trace.ts';
 import { Failure, type Reply } from '../common/reply.ts';
 import type { Clock } from '../common/runner.ts';
@@ -9,7 +12,7 @@ import type { Queued } from '../redis/session/transactions/transaction.ts';
 import { type TicketWrapper, completed, numbered } from './commands/tickets.ts';
 
 export interface PassingOn {
-  /** The answer if several slaves would have to do it. */
+  /** The error to return if the command would have to be split. */
   readonly split: Failure;
   /** Changes the slave's answer. */
   readonly wrap: TicketWrapper;
@@ -35,7 +38,7 @@ export function numberedCommandIn(args: readonly Buffer[]): Carried | Failure {
   return { command: { spec: write.spec, args: write.args }, split: notNumbered, wrap: numbered };
 }
 
-/** Puts the gateway's own time around what the slave has told. */
+/** Adds the gateway's own span around the slave's trace. */
 function withOurs(reply: Reply, tookMs: number): Reply {
   const traced = tracedIn(reply);
   if (traced === undefined) return reply;

@@ -6,7 +6,7 @@
  */
 import type { SlaveId } from '../common/ids.ts';
 
-/** A slave that takes longer is not waited for until it has answered. */
+/** The timeout of a PING. After it, nobody waits for that slave until it has answered. */
 const WAIT_MS_MAX = 1_000;
 
 interface Links {
@@ -14,7 +14,7 @@ interface Links {
   after(ms: number, then: () => void): void;
 }
 
-/** An open PING, and who waits for it and for the next. */
+/** An unanswered PING, with the callbacks that wait for it and those that wait for the next PING. */
 interface Round {
   readonly waiting: (() => void)[];
   readonly next: (() => void)[];
@@ -62,7 +62,7 @@ export class CatchUp {
     if (!this.#isTimed) this.#time();
   }
 
-  /** One timer serves all rounds, so a round may be open for twice that time. */
+  /** One timer serves all rounds, so a round may stay open for twice `WAIT_MS_MAX`. */
   #time(): void {
     const open = [...this.#rounds].filter(([, { isLate }]) => !isLate);
     this.#isTimed = open.length > 0;

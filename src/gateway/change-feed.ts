@@ -1,11 +1,11 @@
 /**
- * Which changed keys the slaves report to a gateway, on a connection for nothing else.
+ * Controls which changed keys the slaves report to a gateway, over a dedicated connection.
  *
  *     client-side caching, keyspace notifications ─► all of them: `PIAZZA CHANGES ON` (`listening.ts`)
  *     blocked clients ─────────────────────────────► only their keys: `PIAZZA BLOCKED database key …`
  *
- * Invariant: a blocked client is woken after each change of its key. A slave reports the changes behind a subscription, and its
- * confirmation counts as a change, for those before it. So does a connection that breaks.
+ * Invariant: a blocked client is woken after each change of its key. A slave reports the changes after a subscription.
+ * To cover earlier ones, the subscription's confirmation counts as a change. So does a broken connection.
  */
 import { databaseOf, type Key, keyBytes, type SlaveId } from '../common/ids.ts';
 import type { KeyChange } from '../common/key-change.ts';
@@ -21,10 +21,10 @@ import { Listening } from './listening.ts';
 /** How long a client that asks for all changes waits for slaves that do not agree to report them. */
 const AGREEING_MS_MAX = 1_000;
 
-/** Subscriptions outlast their clients, who usually block on the same keys again. So much of them may be useless. */
+/** The allowance for unused subscriptions. They outlast their clients, who usually block on the same keys again. */
 const STALE_BYTES_MAX = 256 << 10;
 
-/** More keys take several commands. */
+/** The most keys in one subscription command. */
 const KEYS_A_COMMAND = 256;
 
 const FORGET = encodeCommand(['PIAZZA', 'BLOCKED']);
@@ -36,7 +36,7 @@ export interface ChangeEvents {
   missed(): void;
   /** These keys of blocked clients may have changed. */
   wake(keys: readonly Key[]): void;
-  /** Those on which clients are blocked now. */
+  /** The keys on which clients are blocked now. */
   blockedKeys(): Iterable<Key>;
 }
 
@@ -121,7 +121,7 @@ export class ChangeFeed implements ChangeRelay {
     this.#events.wake([...this.#keys.keys()]);
   }
 
-  /** Returns false if it is nothing that a slave says on such a connection. */
+  /** Handles a slave's message. Returns false if it is not valid on this connection. */
   hear(slave: SlaveId, reply: Reply): boolean {
     if (isList(reply)) {
       const changes = changesFrom(reply);

@@ -27,8 +27,8 @@ export function dialListOf(view: View): ReadonlyMap<SlaveId, DialAddress> {
 }
 
 /**
- * The same for commands. A former owner whose network loses packets may never answer those in flight, which must go to the next
- * owner (U4).
+ * The dial list for command links. It omits slaves that lose packets and own nothing: such a former owner may never
+ * answer the commands in flight, which must go to the next owner (U4).
  */
 export function commandListOf(view: View): ReadonlyMap<SlaveId, DialAddress> {
   const isNeeded = (slave: SlaveId): boolean =>

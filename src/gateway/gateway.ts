@@ -99,7 +99,7 @@ export type Input =
   | { readonly kind: 'link-opened'; readonly slave: LinkName; readonly now: Instant }
   /** The last `unsent` commands were never handed to the socket. */
   | { readonly kind: 'link-closed'; readonly slave: LinkName; readonly unsent: number; readonly now: Instant }
-  /** The same for the slave's read link. Reads may always be repeated, so `unsent` does not matter. */
+  /** Events of the slave's read link. Reads may always be repeated, so `unsent` is not needed. */
   | { readonly kind: 'read-link-opened'; readonly slave: SlaveId; readonly now: Instant }
   | { readonly kind: 'read-link-closed'; readonly slave: SlaveId; readonly now: Instant }
   | {
@@ -305,7 +305,7 @@ function laneOf(state: State, partition: Partition): Lane {
 }
 
 function onClientClosed(state: State, client: number, isStillReading: boolean): void {
-  // Its commands must not pile up here, nor take an element that nobody gets.
+  // A closed client's commands must not pile up here, nor pop an element that nobody gets.
   const isTheirs = (forward: Forward): boolean => forward.client === client;
   for (const lane of state.troubled) {
     sweep(state, lane.returned, isTheirs);

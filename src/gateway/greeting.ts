@@ -1,20 +1,23 @@
-/** How a gateway introduces itself to a slave. The simulator says the same, and in a browser it can load no sockets. */
+/**
+ * How a gateway introduces itself to a slave. This is outside `io/` because the simulator uses it, and cannot load
+ * sockets in a browser.
+ */
 import { REAL_NAMES } from '../redis/commands/command-names.ts';
 
-/** Which gateway this is. Slaves know by it which writes they have done already (protocol, E1). */
+/** A gateway's identity, by which slaves recognize the writes that they have already done (protocol, E1). */
 export interface GatewayName {
-  /** The id of its directory, in hex digits. */
+  /** The id of the gateway's directory, in hex digits. */
   readonly id: string;
-  /** Which start of it: never the same number twice for one id, and always higher than before. */
+  /** The number of this start. For one id it never repeats, and always rises. */
   readonly start: number;
 }
 
 const ID_DIGITS = 16;
 
 /**
- * What it says first on a link for commands. The last words: it will say which answers it has (`gateway/heard.ts`), asks for
- * the parts of long ones, and may let its clients' scripts and transactions delete all keys. Those scripts know commands
- * by its names (S6).
+ * The first command on a command link. `HEARD`: the gateway will acknowledge answers (`gateway/heard.ts`). `PARTS`: it
+ * fetches long answers in parts. `FLUSH`: its clients' scripts and transactions may delete all keys. `names` are the
+ * command names that those scripts use (S6).
  */
 export const greetingOf = (
   { id, start }: GatewayName,

@@ -1,29 +1,31 @@
 /**
- * Which answers have arrived. A partition keeps those that may be all that is left of what they tell, such as the answer
- * to GETDEL, until the gateway says that it has them (protocol E10).
+ * Acknowledges answers to partitions. An answer may be the only remaining copy of its data, as with GETDEL. A partition
+ * keeps such answers until the gateway says that it has them (protocol E10).
  *
  *     GETDEL 7 ──► "a"     GETDEL 8 ──► "b"     … a second later:   PIAZZA HEARD partition 8
  *
- * Answers come in the order of the numbers, unless something comes back to be sent again. So one number tells of all
- * before it. It must not tell of a write that may be sent again: its answer would be forgotten.
+ * Answers arrive in the order of their numbers, unless a write must be sent again. So an acknowledgement is cumulative.
+ * It must not cover a write that may be sent again, whose answer would then be forgotten.
  *
- * Nobody waits for what a slave says to that. If it does not know the word, it keeps no such answers either.
+ * The reply to HEARD is ignored. A slave that does not know the command keeps no such answers either.
  */
 import { after, type Instant } from '../common/time.ts';
 import { earlier, type Forward, type Lane, type State } from './state.ts';
 
-/** Partitions are told once in this time, and sooner if they keep so many bytes of answers for nothing. */
+/** Answers are acknowledged at this interval, or as soon as they amount to `UNTOLD_BYTES_MAX`. */
 const TELL_EVERY_MS = 1_000;
 const UNTOLD_BYTES_MAX = 4 << 20;
 
-/** What an answer costs there besides its bytes. */
+/** The overhead of a kept answer at the slave, in bytes. */
 const ANSWER_COST = 300;
 
 const PLUS = 0x2b;
 const O = 0x4f;
 const K = 0x4b;
 
-/** Any other answer may be kept, also a number or null: a script can answer anything for what it has taken. */
+/**
+ * Any answer but OK may be kept, even a number or null: a script can return anything for the data that it has removed.
+ */
 const isOk = (raw: Buffer): boolean => raw.length === 5 && raw[0] === PLUS && raw[1] === O && raw[2] === K;
 
 /** A write is answered, and will not be sent again. To be called before anything that came back is sent again. */
@@ -42,7 +44,9 @@ function tellSoon(state: State, lane: Lane, at: Instant): void {
   state.tellAt = earlier(state.tellAt, at);
 }
 
-/** The partition is told later, or once more: what it was told may be lost with a link or an owner. */
+/**
+ * Schedules another acknowledgement, since the last one may have been lost with a link or an owner, or not been sent.
+ */
 export function tellAgain(state: State, lane: Lane, now: Instant): void {
   if (lane.kept > 0 && !lane.lost) tellSoon(state, lane, after(now, TELL_EVERY_MS));
 }
@@ -57,6 +61,6 @@ export function takeUntold(state: State, now: Instant): readonly Lane[] {
   return lanes;
 }
 
-/** Up to which number nothing will be sent again. */
+/** The number up to which no write will be sent again. */
 export const heardUpTo = ({ sent, returned, nextNumber, heard }: Lane): number =>
   sent === 0 && returned.length === 0 ? nextNumber - 1 : heard;

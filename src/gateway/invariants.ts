@@ -47,7 +47,7 @@ function checkLane(lane: Lane, inflight: number): void {
   invariant(!open || lane.link?.open === true, () => `partition ${index} is open towards a closed link`);
 }
 
-/** For a lane with queued commands. */
+/** Checks a lane that has queued commands. */
 function checkQueues(state: State, lane: Lane, see: (forward: Forward) => void): void {
   const name = `partition ${lane.partition}`;
   invariant(!lane.open, () => `${name} is open and has something queued`);

@@ -14,9 +14,10 @@
  * A slave has a second link for large commands, so that small ones need not wait for them. A lane uses one of the two
  * at a time. If its next command belongs on the other link, the lane is blocked until nothing is in flight.
  *
- * When a link breaks, the fate of what was in flight is unknown. It is sent again: reads do no harm, and writes have
- * numbers, by which the partition knows them (E1). A read that its client sent *before* a write is not repeated, since it
- * could now see that write. Nor is a command that was in flight at two slaves when they were lost: it may be what ends them (B4).
+ * When a link breaks, the fate of the commands in flight is unknown. They are sent again: reads do no harm, and writes
+ * have numbers, by which the partition recognizes them (E1). A read that its client sent *before* a write is not
+ * repeated, since it could now see that write. Nor is a command that was in flight at two slaves when they were lost:
+ * it may be what crashes them (B4).
  *
  * The numbers are not sent with the writes. A write's number follows from its place on the link, which both ends count,
  * and from the number that RESUME has named. Only a write that is sent again is announced with its number, by `AGAIN`.
@@ -62,7 +63,7 @@ import {
   type State,
 } from './state.ts';
 
-/** For commands that the gateway sends on its own account. */
+/** The fields of a command that the gateway sends itself, on behalf of no client. */
 const OWN = { request: -1, client: -1, write: false };
 
 /** Whether a command may have been done, although its answer is not known. */
@@ -117,8 +118,8 @@ export const isOver = (state: State, forward: Forward, now: Instant): boolean =>
   now >= overdueAt(state, forward);
 
 /**
- * Passes a command to its lane that was counted before. It keeps its deadline, and may be older than others in the
- * lane.
+ * Like `enter`, for a command that is already counted in `live`. It keeps its deadline, and may be older than others in
+ * the lane.
  */
 export function reenter(state: State, lane: Lane, forward: Forward, now: Instant): void {
   if (isOver(state, forward, now)) giveUp(state, forward);
@@ -155,7 +156,7 @@ const isLarge = ({ config }: State, { bytes, scripts, isTransaction }: Forward):
  */
 function queue(state: State, waiting: Deque<Forward>, forward: Forward): void {
   waiting.insert(forward, ({ deadline }) => deadline > forward.deadline);
-  // While it was in flight, only the silence of its slave counted, and that would be noticed later.
+  // Watch the command's own deadline again. In flight, only its slave's silence counted, which is noticed later.
   state.deadlineAt = earlier(state.deadlineAt, forward.deadline);
 }
 
@@ -252,7 +253,7 @@ export function tellOwner(state: State, partition: Partition, bytes: Buffer, now
   const link = owner && state.links.get(owner.slave);
   if (link?.open !== true) return;
   const deadline = after(now, state.config.requestTimeoutMs);
-  // A link that does not answer it is closed like any other that is silent.
+  // A link that does not answer this command is closed like any other silent link.
   state.deadlineAt ??= deadline;
   put(state, link, ownForward(deadline, bytes));
 }
@@ -382,7 +383,9 @@ export function breakLink(state: State, link: Link, unsent: number, now: Instant
   for (const lane of stranded) if (lane.sent === 0) onDrained(state, lane, now);
 }
 
-/** Returns whether another slave was lost with it before. */
+/**
+ * Records that a link broke with this command in flight. Returns whether that has happened before, at another slave.
+ */
 function noteLoss(forward: Forward, link: Link): boolean {
   const slave = isLargeLink(link.slave) ? slaveOf(link.slave) : link.slave;
   forward.lostAt ??= slave;
@@ -390,8 +393,8 @@ function noteLoss(forward: Forward, link: Link): boolean {
 }
 
 /**
- * Watches that were sent, reads that the same client sent to the same partition before a write, and whatever has outlived two
- * slaves.
+ * The commands that must not be resent: WATCHes that were sent, reads that the same client followed with a write to the
+ * same partition, and commands that were in flight when two different slaves were lost.
  */
 function unrepeatableOf(broken: readonly Forward[], left: number, link: Link): ReadonlySet<Forward> {
   const found = new Set<Forward>();

@@ -21,7 +21,7 @@ const PART_HEAD_BYTES_MAX = 64;
 
 const hasLeft = new Failure('ERR the client has left');
 
-/** How often a command is sent again whose slave has died while it answered. */
+/** The most retries of a command whose slave dies while it answers. */
 const AGAIN_MAX = 5;
 
 interface Asking {
@@ -41,14 +41,17 @@ export class LongAnswers {
     this.#host = host;
   }
 
-  /** For a command that lists elements: waits for all parts if its answer is only announced. */
+  /**
+   * Wraps the ticket of a command that lists elements. If the slave only announces the answer, all its parts are
+   * fetched first.
+   */
   whole(asking: Asking, ticket: Ticket, left = AGAIN_MAX): Ticket {
     return {
       answer: (reply) => ticket.answer(reply),
       answerRaw: (raw) => {
         const [, slave, name] = raw[0] === PLUS ? (ANNOUNCEMENT.exec(raw.toString('latin1')) ?? []) : [];
         if (slave === undefined || name === undefined) return ticket.answerRaw(raw);
-        const ask = this.#askerOf(asking, slave as SlaveId, name); // It is the slave's own name.
+        const ask = this.#askerOf(asking, slave as SlaveId, name); // The slave has sent its own id.
         this.#gathering.begin(ask, this.#repeating(asking, ticket, left));
       },
     };

@@ -1,13 +1,13 @@
 /**
- * Lets a client's reads outlast a failover, although it sends writes behind them without waiting (E12).
+ * Lets a client's reads survive a failover, even if it pipelines writes behind them (E12).
  *
- * A read is not sent again if a write is behind it: that may be done, and the read would show it (E8). So that never comes about:
+ * A read cannot be resent if a write follows it, because it might then see that write (E8). Two rules avoid this case:
  *
  *     a write while reads are open    waits for their answers
  *     a read while writes are open    goes as a transaction, so it is numbered and its answer is kept. It would wait for them anyway
  *
- * A partition keeps only short answers, and only so many (E7). So a read stays a read if its answer is likely to be long, and
- * a client waits for its own writes while the gateway has many open.
+ * A partition keeps only a limited number of answers, and only short ones (E7). So a read stays a plain read if its
+ * answer is likely to be long, and a client waits for its own writes while the gateway has many open.
  *
  * Invariant: nothing numbered is forwarded while a read of the same client is open.
  */
@@ -26,22 +26,22 @@ export interface KeptCount {
   open: number;
 }
 
-/** The rest is for clients that have no write open, since those never wait. */
+/** The limit for `KeptCount`. The last quarter is reserved for clients with no open write, which never wait. */
 const KEPT_MAX = (ANSWERS_MIN * 3) / 4;
 
-/** After a long answer, a command must have so many short ones before it goes as a transaction again. */
+/** After a long answer, a command needs this many short answers before it is sent as a transaction again. */
 const SHORT_ANSWERS_MIN = 1_000;
 
 /** What one client has forwarded. A read that goes as a transaction counts as a write. */
 export class OpenReads {
   readonly #client: Pausable;
   readonly #kept: KeptCount;
-  /** How many short answers each command still needs. One that has had no answer yet needs one. */
+  /** How many short answers each command still needs before it may be sent as a transaction; initially one. */
   readonly #shortAnswersDue = new Map<CommandSpec, number>();
   #reads = 0;
   #writes = 0;
   #isHeldBack = false;
-  /** Its last write got NOREPLICAS, and so would a read that is numbered. */
+  /** The client's last write got NOREPLICAS, and so would a numbered read. */
   #lacksReplicas = false;
 
   constructor(client: Pausable, kept: KeptCount) {
@@ -60,7 +60,10 @@ export class OpenReads {
     return this.#isHeldBack;
   }
 
-  /** Whether this read goes as a transaction. The answer to one that lists elements may be too long for one piece. */
+  /**
+   * Whether this read is sent as a transaction. A read that lists elements never is, since its answer may come in
+   * parts.
+   */
   isNumbered(spec: CommandSpec): boolean {
     if (this.#lacksReplicas || spec.group === 'search') return false;
     return this.#writes > 0 && this.mayWrite && !spec.lists && this.#shortAnswersDue.get(spec) === 0;
@@ -71,7 +74,7 @@ export class OpenReads {
     return after(this.#onRead, ticket);
   }
 
-  /** `isKept`: its answer may be another than OK. */
+  /** `isKept` means that the answer may be something other than OK, so that the partition keeps it. */
   write(ticket: Ticket, isKept: boolean): Ticket {
     this.#writes += 1;
     if (isKept) this.#kept.open += 1;
@@ -94,7 +97,7 @@ export class OpenReads {
 
   #note(spec: CommandSpec, weight: number): void {
     const due = this.#shortAnswersDue.get(spec) ?? 1;
-    // The transaction puts a list around it.
+    // A transaction wraps the answer in a list.
     const isLong = weight + weightOf([]) > ANSWER_BYTES_MAX;
     if (isLong || due > 0) this.#shortAnswersDue.set(spec, isLong ? SHORT_ANSWERS_MIN : due - 1);
   }
@@ -124,7 +127,7 @@ export class OpenReads {
 
 const ARRAY = 0x2a;
 
-/** As the slave weighs it, where each element of a list counts for more than its bytes. */
+/** The size of a reply as the slave computes it, with an overhead for each element of a list. */
 function weightOfRaw(raw: Buffer): number {
   return weightOf(raw[0] === ARRAY && raw.length <= ANSWER_BYTES_MAX ? decodeReply(raw) : raw);
 }

@@ -4,8 +4,9 @@
  *    arrived ───── requestTimeout ─────► answered; in flight it leaves a tombstone ───── the same again ─────► drop
  *
  * A waiting command gets its last refusal, or CLUSTERDOWN, since nothing was done. The same is true of a read in
- * flight, but a write in flight is UNCERTAIN. A search looks at all commands, so there is not one for each deadline:
- * `deadlineAt` says when the next one is due. While a slave is busy, and for a timeout after that, none is (B2).
+ * flight, but a write in flight is UNCERTAIN. A search for overdue commands looks at all commands, so it does not run
+ * for each deadline: `deadlineAt` says when the next search is due. No command is overdue while a slave is busy, nor
+ * for a timeout after that (B2).
  */
 import { extended } from '../common/busy.ts';
 import type { Deque } from '../common/util/deque.ts';
@@ -21,7 +22,8 @@ export function expireOverdue(state: State, now: Instant): void {
   // First, because reads at a silent follower are passed on to the lanes.
   let next = expireReadLinks(state, now);
   for (const lane of state.troubled) {
-    // Its commands wait behind those in flight, for which only silence counts. Refusals bring them no closer.
+    // Queued commands wait behind those in flight, so they do not expire while the slave keeps answering. Refusals do
+    // not count as progress.
     const isRefused = lane.refused || lane.pauseMs > PAUSE_MIN_MS;
     if (lane.sent > 0 && !isRefused && lane.link !== undefined)
       lane.drainingAt = later(lane.drainingAt, lane.link.heardAt);

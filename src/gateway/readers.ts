@@ -94,7 +94,10 @@ function crowdOut(state: State, client: number, places: ReadonlyMap<Partition, R
   state.readers.set(client, AT_OWNERS);
 }
 
-/** Members take turns, by client and partition, unless one of them is near. Undefined: the owner. */
+/**
+ * Chooses the member that a client reads from: the slave in this process, or else in turn by client and partition.
+ * Undefined means the owner.
+ */
 function chooseLink(state: State, client: number, lane: Lane): ReadLink | undefined {
   const { near } = state.config;
   const members = state.view?.configurations[lane.partition]?.members ?? [];
@@ -154,7 +157,7 @@ export function onReadLinkOpened(state: State, slave: SlaveId): void {
   state.readLinks.set(slave, { ...newLink<Asked, SlaveId>(slave), open: true });
 }
 
-/** Passes all reads that were sent there to the owners. */
+/** Passes all reads in flight on a slave's read link to the owners. */
 export function breakReadLink(state: State, slave: SlaveId, now: Instant): void {
   const link = state.readLinks.get(slave);
   if (link === undefined) return;

@@ -18,7 +18,7 @@ import type { Failure } from '../common/reply.ts';
 
 const MINUS = 0x2d;
 const LONGEST_WORD = 'CLUSTERDOWN'.length;
-/** So much of an error tells whether it is a refusal. */
+/** The first bytes of an error that suffice to recognize a refusal. */
 const TELLING_BYTES = 32;
 const UNCERTAIN = Buffer.from('-UNCERTAIN ', 'latin1');
 
@@ -50,13 +50,16 @@ const isLost = (raw: Buffer): boolean => causeIn(raw) === 'answer-lost';
 /** Whether the slave may know the outcome of a write later, if it is asked again. */
 export const isOpenQuestion = (raw: Buffer): boolean => isError(raw) && isUncertain(raw) && !isLost(raw);
 
-/** For clients: slaves of earlier versions do not name the cause, and others not always (`LOST` in `fault.ts`). */
+/**
+ * Adds the cause to an UNCERTAIN error for a client. Earlier slaves never name it, and current ones not always (`LOST`
+ * in `fault.ts`).
+ */
 export const namingCause = (raw: Buffer): Buffer =>
   isUncertain(raw) ? Buffer.from(`-${withCause(textIn(raw))}\r\n`, 'latin1') : raw;
 
 const LOST = unknown('answer-lost');
 
-/** For clients that number their writes: they may know a lost answer only by its text. */
+/** Gives `answer-lost` its exact old text, by which alone clients that number their writes may recognize it. */
 export const forNumbering = (raw: Buffer): Buffer => (isLost(raw) ? LOST : raw);
 
 /**

@@ -34,17 +34,17 @@ export type Routed =
       readonly kind: 'single';
       readonly request: number;
       readonly write: boolean;
-      /** It is a WATCH, which goes the same way as writes. */
+      /** The command is a WATCH, which is routed like a write. */
       readonly isWatch?: boolean;
-      /** It is a WATCH or an EXEC. */
+      /** The command is a WATCH or an EXEC. */
       readonly isTransaction?: boolean;
       /** The command begins or ends a blocked client's wait. */
       readonly isWait?: boolean;
-      /** No replica may answer it. */
+      /** Only the owner may answer the command. */
       readonly isForOwner?: boolean;
       readonly partition: Partition;
       readonly bytes: Buffer;
-      /** Those that it names. */
+      /** The scripts that the command refers to by SHA-1. */
       readonly scripts?: readonly NamedText[];
     }
   | {
@@ -54,7 +54,7 @@ export type Routed =
       readonly form: Form;
       readonly parts: readonly RoutedPart[];
     }
-  /** The number of keys on the whole ring, in a database; 0 if it is left out. */
+  /** Counts the keys of a database on the whole ring. `database` defaults to 0. */
   | {
       readonly kind: 'dbsize';
       readonly request: number;
@@ -78,15 +78,18 @@ export type Routed =
 
 export const isWrite = (routed: Routed): boolean => 'write' in routed && routed.write;
 
-/** The same for a command that names these scripts. */
+/** Attaches the scripts that a routed command refers to. */
 export const naming = (scripts: readonly NamedText[], routed: Routed | Failure): Routed | Failure =>
   routed instanceof Failure || routed.kind !== 'single' ? routed : { scripts, ...routed };
 
-/** For a blocked client. It is woken when the owner has a change, and would sleep on if a replica that lags said "nothing". */
+/**
+ * Restricts a command to the owner. A blocked client needs this: it is woken by a change at the owner, and would sleep
+ * on if a lagging replica found nothing.
+ */
 export const atOwner = (routed: Routed): Routed =>
   routed.kind === 'single' ? { isForOwner: true, ...routed } : routed;
 
-/** The same for keys of this database. */
+/** Wraps a routed command so that it runs in `database`, with the given extras. */
 export function routedIn(database: number, routed: Routed, extras: Extras = {}): Routed {
   if (database === 0 && extras.isNoTouch !== true && extras.mark === undefined) return routed;
   if (routed.kind === 'dbsize') return { ...routed, database, bytes: carrying(database, routed.bytes) };
@@ -95,7 +98,7 @@ export function routedIn(database: number, routed: Routed, extras: Extras = {}):
   return { ...routed, parts };
 }
 
-/** What slaves below feature version 4 take. */
+/** The size limits of a command at slaves below feature version 4. */
 const EARLIER_WORDS_MAX = 65_536;
 const EARLIER_BYTES_MAX = 64 << 20;
 
@@ -108,15 +111,18 @@ const isTooLargeYet = ({ bytes }: { readonly bytes: Buffer }): boolean =>
   bytes.length > EARLIER_WORDS_MAX &&
   (bytes.length > EARLIER_BYTES_MAX || (headOf(bytes, 0, '*')?.length ?? 0) > EARLIER_WORDS_MAX);
 
-/** Below feature version 4, no slave gets what only some would take: one might do it, and the next one say that nothing was done. */
+/**
+ * Below feature version 4, refuses commands that only upgraded slaves accept. One slave might run such a command, and
+ * the next answer its retry with "nothing was done".
+ */
 export const refusalOfEarlier = (routed: Routed): Failure | undefined =>
   (routed.kind === 'split' ? routed.parts.some(isTooLargeYet) : isTooLargeYet(routed))
     ? tooLargeYet
     : undefined;
 
 /**
- * For commands of kind `read` and `write` that have passed `checkCommand`. `keys`: those that say where it runs, if the command
- * does not name them. The answer will carry the number `request`.
+ * Routes a command of kind `read` or `write` that has passed `checkCommand`. `keys` decides where it runs if the
+ * command names no keys itself. The answer will carry the number `request`.
  */
 export function route(
   request: number,
@@ -146,7 +152,7 @@ export function route(
   return { kind: 'split', request, write: spec.kind === 'write', form, parts };
 }
 
-/** Counted from the end, for a command that is split. */
+/** The position of a splittable command's last key, counted from the end. */
 const lastKeyOf = ({ keys }: CommandSpec): number | undefined => keys[0]?.last;
 
 const single = (request: number, spec: CommandSpec, command: Request, place: Partition): Routed => ({

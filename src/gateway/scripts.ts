@@ -32,13 +32,14 @@ const EVALSHA_RO = Buffer.from('EVALSHA_RO');
 /** What is known of scripts. */
 export interface Known {
   readonly book: ScriptBook;
-  /** Whether slaves of the version before, which take no texts ahead, may get the commands. */
+  /** Whether commands may reach slaves of the previous version, which need the script's text in each command. */
   readonly needsTexts: boolean;
 }
 
 /**
- * `EVAL text …` as `EVALSHA name …`, and what that names; NOSCRIPT if the text is not known. Every slave knows all functions. If
- * there are earlier ones, it is the other way round.
+ * Rewrites `EVAL text …` as `EVALSHA sha …`, and returns the script with it; NOSCRIPT if the text is not known. With
+ * `needsTexts`, it rewrites EVALSHA as EVAL instead. Function calls stay as they are, since every slave knows all
+ * functions.
  */
 export function byName(
   args: readonly Buffer[],
@@ -53,7 +54,7 @@ export function byName(
   return { args: [name, Buffer.from(script.sha), ...args.slice(2)], scripts: [script] };
 }
 
-/** The same for the scripts of a transaction. The owner says which it does not know. */
+/** Like `byName`, for the scripts of a transaction. Unknown scripts are left for the owner to report. */
 export function allByName(
   queued: readonly Part[],
   known: Known,
@@ -72,12 +73,12 @@ export interface Caller {
   readonly database: number;
   readonly user: User | undefined;
   readonly wall: Stamp;
-  /** How many there are. */
+  /** The number of databases. */
   readonly databases?: number | undefined;
   readonly partitions?: number;
 }
 
-/** The keys that say where a script runs, or the answer to one that needs none, with what it publishes. */
+/** The keys that decide where a script runs. If it needs no keys, its reply and the messages that it publishes. */
 export function placeOf(
   { spec, args }: Part,
   scripts: Interpreter,
@@ -91,8 +92,8 @@ export function placeOf(
 }
 
 /**
- * The words in front of a user's script. Slaves do what gateways say, whoever it is for. So they are told whose scripts may not do
- * everything, and whose know the real names of commands.
+ * The prefix `PIAZZA AS user` for a script, if needed. Slaves trust gateways fully, so they must be told when a script
+ * runs for a restricted user, or for the server's own client, which uses the real names of renamed commands.
  */
 export function inNameOf(user: User | undefined, names: CommandNames): readonly (Buffer | string)[] {
   if (user === SERVER && !names.areReal) return ['PIAZZA', 'AS', OWN_CLIENT.name];

@@ -5,14 +5,15 @@
  *     EVALSHA name 1 key …          so it knows this one, and all that follow
  *     PIAZZA SCRIPT                 it forgets all, since they take too much room
  *
- * Invariant: on each link, every name that a command has stands behind its text, and no forgetting between. A link keeps its order,
- * and takes all this with it when it breaks. So nothing follows from what a slave has forgotten, or from which slave it is.
+ * Invariant: on each link, a script's text precedes every command that names it, with no order to forget in between. A
+ * link keeps its order, and this state ends with the link. So it does not matter which slave is at the other end, or
+ * what else it has forgotten.
  */
 import type { NamedText } from '../redis/scripting/script-book.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
 import type { Link } from './state.ts';
 
-/** A slave keeps about as much for a link as so many of its largest commands take: 4 MiB. */
+/** A slave keeps about this multiple of `largeBytes` in script texts per link: 4 MiB. */
 const LARGE_COMMANDS = 16;
 
 const FORGET = encodeCommand(['PIAZZA', 'SCRIPT']);

@@ -1,10 +1,11 @@
 /**
- * Commands of a backup (`PIAZZA SNAPSHOT`), and those for the parts of long answers. They go over the link for large commands: the
- * former to the owner of the partition that they name.
+ * Sends the commands of a backup (`PIAZZA SNAPSHOT`), and requests for the parts of long answers, over the link for
+ * large commands. A backup command goes to the owner of the partition that it names.
  *
- * So nobody waits behind a page of a backup, and no backup waits behind a write. That matters when slaves hold their writes back
- * for it: on the usual link, the word that lets them go would come behind those writes. These commands do not use lanes, because
- * their order does not matter. So a refusal is the answer, and whoever makes the backup asks again.
+ * So nobody waits behind a page of a backup, and no backup waits behind a write. That matters when slaves hold back
+ * writes for a backup: on the usual link, the command that releases them would queue behind those writes. These
+ * commands do not use lanes, because their order does not matter. So a refusal is passed on, and the backup's client
+ * retries.
  */
 import type { Partition, SlaveId } from '../common/ids.ts';
 import type { Instant } from '../common/time.ts';

@@ -68,7 +68,9 @@ export const isLargeLink = (name: LinkName): name is LargeLink => name.endsWith(
 
 export const slaveOf = (link: LargeLink): SlaveId => link.slice(0, -LARGE.length) as SlaveId; // Made from an id.
 
-/** Takes about a hundred bytes each. Enough for two thousand clients that read in all of 256 partitions. */
+/**
+ * A reader takes about a hundred bytes. The limit allows two thousand clients that each read in all of 256 partitions.
+ */
 export const READERS_MAX = 500_000;
 
 /**
@@ -83,11 +85,11 @@ export interface Forward {
   readonly write: boolean;
   /** A WATCH, an EXEC or a wait, which must stay on the usual link. */
   readonly isTransaction: boolean;
-  /** No follower may answer it. */
+  /** No follower may answer this command. */
   readonly isForOwner: boolean;
   /**
-   * A write has a number in its lane from when it is first sent; 0: it has none yet. So the slave knows it when it comes
-   * again (E1). NOT_NUMBERED: a read, or a WATCH, which must not be sent again if it may have reached the slave.
+   * A write's sequence number in its lane, by which the slave recognizes a retry (E1); 0 until the write is first sent.
+   * Reads have NOT_NUMBERED, and so has a WATCH, which must not be resent if it may have reached the slave.
    */
   number: number;
   /** Undefined for commands that belong to no partition, such as DBSIZE. */
@@ -97,9 +99,9 @@ export interface Forward {
   /** The reader that cannot go back to a follower before this is answered. */
   reader: Reader | undefined;
   readonly deadline: Instant;
-  /** The bytes for the slave. They are dropped when it is answered, so that a tombstone holds none. */
+  /** The bytes for the slave. They are dropped when the command is answered, so that a tombstone holds none. */
   bytes: Buffer;
-  /** The scripts that it names. */
+  /** The scripts that the command refers to. */
   scripts: readonly NamedText[];
   /**
    * What the client gets if the time runs out: the last refusal or, once the command may have been done, that its outcome
@@ -108,7 +110,10 @@ export interface Forward {
   refusal: Buffer | undefined;
   /** The slave whose link broke while this was in flight. */
   lostAt: SlaveId | undefined;
-  /** It is never answered again. If it is still in a link's queue, it is a tombstone, and the late reply is ignored. */
+  /**
+   * An answered command is never answered again. If still in a link's queue, it is a tombstone, and the late reply is
+   * ignored.
+   */
   answered: boolean;
   /** The answer as RESP2 bytes. If undefined, `reply` is the answer. */
   raw: Buffer | undefined;
@@ -119,13 +124,13 @@ export interface Forward {
 export type Form =
   | { readonly kind: 'values'; readonly count: number }
   | { readonly kind: 'sum' }
-  /** What all owners have counted. `moves`: how often partitions had got another owner when they were asked. */
+  /** The sum of all owners' key counts. `moves` is the value of `State.moves` when they were asked. */
   | { readonly kind: 'dbsize'; readonly database: number; readonly moves: number }
   /** The keys of all partitions in this database. */
   | { readonly kind: 'counts'; readonly database: number }
   | { readonly kind: 'page'; readonly partition: number; readonly partitions: number };
 
-/** Whether it is a part of a picture of the whole ring, which must be complete. */
+/** Whether the command is part of a scan of the whole ring, which must be complete. */
 export const isOfRing = ({ kind }: Form): boolean => kind === 'page';
 
 /** A command that is sent in parts. */
@@ -155,7 +160,7 @@ export interface Lane {
   open: boolean;
   /** The link in use, or the last one. Everything in flight is on this link. */
   link: Link | undefined;
-  /** Whether it is a link for large commands. The lane changes links only when nothing is in flight. */
+  /** Whether the lane uses the link for large commands. It changes links only when nothing is in flight. */
   isLarge: boolean;
   /** Commands in flight on `link`, including tombstones. */
   sent: number;
@@ -163,11 +168,11 @@ export interface Lane {
   nextNumber: number;
   /** All writes up to this number are answered, as far as that follows from the order of the answers (`heard.ts`). */
   heard: number;
-  /** Up to here the partition was told so. */
+  /** The number that was last acknowledged to the partition with `PIAZZA HEARD`. */
   told: number;
-  /** The highest number whose answer the partition may keep until it is told. */
+  /** The highest number whose answer the partition may be keeping until it is acknowledged. */
   kept: number;
-  /** The number of a write that is first sent now is its place on the link and this. */
+  /** A new write's number is its position on the link plus this offset. */
   offset: number;
   /** Commands that were in flight and came back, in order. They are sent before `waiting`. */
   readonly returned: Deque<Forward>;
@@ -177,26 +182,26 @@ export interface Lane {
   epoch: number;
   /** No live slave has all data of the partition, so waiting is useless. */
   lost: boolean;
-  /** Blocked clients have waited at its owner. */
+  /** Whether blocked clients have ever waited at the partition's owner. */
   hasWaits: boolean;
   /** A command was refused since the lane was last opened. */
   refused: boolean;
-  /** Since when its writes get NOREPLICAS, and in which epoch. */
+  /** Since when the lane's writes get NOREPLICAS, and in which epoch. */
   shortage: { readonly since: Instant; readonly epoch: number } | undefined;
   /** How long to pause after the next refusal. */
   pauseMs: number;
-  /** When its slave was last seen to work off the link, while the lane waited for that to change links. */
+  /** When the slave last answered while the lane was waiting for its commands in flight, in order to change links. */
   drainingAt: Instant;
-  /** Until then, only a new configuration is a reason to try again. */
+  /** When the pause ends. Until then, only a new configuration triggers a retry. */
   retryAt: Instant | undefined;
 }
 
 /** One client's reads of one partition. */
 export interface Reader {
   readonly lane: Lane;
-  /** The follower that answers them. Undefined if the owner does. */
+  /** The link to the follower that answers the reads. Undefined if the owner does. */
   link: ReadLink | undefined;
-  /** The number of its unanswered commands in the lane. */
+  /** The number of the client's unanswered commands in the lane. */
   atOwner: number;
   /** The earliest time to go back to a follower. Only used where followers are strong. */
   backAt: Instant;
@@ -207,13 +212,13 @@ export interface Reader {
 /** A read that was sent to a follower. */
 export interface Asked {
   readonly reader: Reader;
-  /** Undefined if it was taken back. Its reply is then ignored. */
+  /** Undefined if the read was taken back. Its reply is then ignored. */
   forward: Forward | undefined;
   /** When the follower's time for the answer is over. */
   readonly until: Instant;
 }
 
-/** Stands for all readers of a client that are not remembered. */
+/** Marks a client whose readers are not tracked, and which therefore reads only at the owners. */
 export const AT_OWNERS = 'at the owners';
 
 /** The machine's view of a connection to a slave. */
@@ -223,11 +228,11 @@ export interface Link<Sent = Forward, Name = LinkName> {
   /** When the slave last answered, and whether it was found to be silent since. */
   heardAt: Instant;
   isDoubted: boolean;
-  /** Handed to the shell and not answered, in the order of sending. */
+  /** Commands handed to the I/O layer and not answered, in the order of sending. */
   readonly inflight: Deque<Sent>;
-  /** How many commands were ever sent on it. */
+  /** How many commands were ever sent on this link. */
   places: number;
-  /** The names of the scripts that the slave knows from it, and what their texts take there (`sent-scripts.ts`). */
+  /** The SHA-1s of the scripts that the slave keeps for this link, and the size of their texts (`sent-scripts.ts`). */
   readonly scripts: Set<string>;
   scriptBytes: number;
   /** The bytes that this step sends, and the number of commands in them. */
@@ -248,16 +253,18 @@ export type Effect =
       readonly parts: readonly Buffer[];
       readonly commands: number;
     }
-  /** The same for the read link. */
+  /** Like `send`, for the read link. */
   | {
       readonly kind: 'ask';
       readonly slave: SlaveId;
       readonly parts: readonly Buffer[];
       readonly commands: number;
     }
-  /** An owner says something of blocked clients (`redis/blocking/link-words.ts`). */
+  /** An owner's notice about blocked clients (`redis/blocking/link-words.ts`). */
   | { readonly kind: 'notice'; readonly raw: Buffer }
-  /** These partitions have another owner, or the link to it has broken. Blocked clients may wait there no longer. */
+  /**
+   * These partitions have a new owner, or the link to the owner has broken. The waits of blocked clients may be lost.
+   */
   | { readonly kind: 'waits-lost'; readonly partitions: readonly Partition[] }
   /** Close the slave's read link. The reads that were sent there have already been passed on. */
   | { readonly kind: 'hang-up'; readonly slave: SlaveId }
@@ -271,14 +278,14 @@ export interface State {
   /** Indexed by partition. */
   readonly lanes: readonly Lane[];
   readonly links: Map<LinkName, Link>;
-  /** Only open ones. */
+  /** The open read links. */
   readonly readLinks: Map<SlaveId, ReadLink>;
   /** By client and partition. */
   readonly readers: Map<number, Map<Partition, Reader> | typeof AT_OWNERS>;
   readersCount: number;
   /** Blocked lanes with commands in flight or queued. An idle lane may stay here until the next tick. */
   readonly troubled: Set<Lane>;
-  /** Lanes whose partitions keep answers that have arrived, how much that is, and when they are told. */
+  /** The lanes with unacknowledged answers, the size of those answers, and when to acknowledge them (`heard.ts`). */
   readonly untold: Set<Lane>;
   untoldBytes: number;
   tellAt: Instant | undefined;
@@ -295,7 +302,7 @@ export interface State {
   isStopping: boolean;
   /** The earliest time at which a lane may try again. */
   retryAt: Instant | undefined;
-  /** Collected by the present step: its effects, the links it has written to, and whether a slave knew a newer view. */
+  /** Collected by the current step: its effects, and the command links and read links that it has written to. */
   effects: Effect[];
   touched: Link[];
   touchedReads: ReadLink[];
@@ -372,7 +379,7 @@ export const newLink = <Sent, Name>(slave: Name): Link<Sent, Name> => ({
   isDoubted: false,
 });
 
-/** For `Forward.number`. */
+/** The `Forward.number` of a read or a WATCH. */
 export const NOT_NUMBERED = -1;
 
 interface Order {
@@ -381,7 +388,10 @@ interface Order {
   readonly write: boolean;
   readonly isWatch?: boolean | undefined;
   readonly isTransaction?: boolean | undefined;
-  /** It must not be older than what its client knows: a part of a picture of the whole ring, or a blocked client's read. */
+  /**
+   * The answer must not be older than what the client knows, as for a scan of the whole ring or a blocked client's
+   * read.
+   */
   readonly isForOwner?: boolean | undefined;
   readonly deadline: Instant;
   readonly bytes: Buffer;

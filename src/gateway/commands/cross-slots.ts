@@ -1,7 +1,7 @@
 /**
  * Notices clients that are written for one Redis, and meet a ring. Many of them swallow the error, so the operator must be told.
  *
- * In each minute, the leader is told of a few clients, once of each. If it was not reached, the next minute makes up for that.
+ * Each minute, a few clients are reported to the leader, each once. A lost report is made up for in the next minute.
  */
 import { type CrossSlot, withoutPorts } from '../../common/message/cross-slot.ts';
 import { quoted } from '../../common/text/quoted.ts';
@@ -13,11 +13,11 @@ import type { Caller } from '../../redis/session/info/command-figures.ts';
 const PERIOD_MS = 60_000;
 const TOLD_MAX = 10;
 
-/** Of the name of a user or a connection. */
+/** Names of users and connections are truncated to this length. */
 const NAME_BYTES_MAX = 64;
 
 export class CrossSlots {
-  /** In this period: by connection, what was told without its port. */
+  /** The reports of this period, without ports, by connection id. */
   readonly #told = new Map<number, string>();
   #periodEnd: Instant = NEVER;
 

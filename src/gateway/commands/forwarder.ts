@@ -1,4 +1,7 @@
-/** Encodes commands on keys, scripts and transactions for their slaves, and hands them to the gateway's machine, batch by batch. */
+/**
+ * Encodes commands on keys, scripts and transactions for their slaves, and hands them to the gateway's state machine,
+ * batch by batch.
+ */
 import { crossSlot } from '../../redis/commands/errors.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import { fault } from '../../common/fault.ts';
@@ -49,7 +52,7 @@ const NOTHING: readonly Queued[] = [];
 const AS_IT_IS: PassingOn = { split: crossSlot, wrap: (ticket) => ticket };
 
 export class Forwarder {
-  /** From then on commands are refused. */
+  /** Once this is set, commands are refused. */
   isStopping = false;
   readonly #deps: ForwarderDeps;
   /** Commands of the present batch for the machine. */
@@ -59,13 +62,13 @@ export class Forwarder {
     this.#deps = deps;
   }
 
-  /** Not without a view. */
+  /** False while there is no view. */
   supports(feature: Feature): boolean {
     const view = this.#deps.view();
     return view !== undefined && supports(view, feature);
   }
 
-  /** Not without a view, either. */
+  /** Like `supports`, false while there is no view. */
   lacks(feature: Feature): boolean {
     const view = this.#deps.view();
     return view !== undefined && !supports(view, feature);
@@ -103,7 +106,10 @@ export class Forwarder {
     return routedIn(database, routed, { isNoTouch: isNoTouch && this.supports('no-touch'), mark });
   }
 
-  /** A slave answers in RESP2, unless it is told that the answer looks different to this client. Earlier ones cannot. */
+  /**
+   * Encodes a command whose reply differs in RESP3. Slaves answer in RESP2 unless asked for RESP3, which earlier
+   * versions do not support.
+   */
   shaped({ protocol }: Pick<Connection, 'protocol'>, words: Words): Buffer {
     const isAsked = protocol === 3 && versionHas(featureVersionOf(this.#deps.view()), 'resp3-replies');
     return encodeCommand(isAsked ? ['PIAZZA', 'THREE', ...words] : words);
@@ -128,7 +134,7 @@ export class Forwarder {
   #onKeys(connection: Asker, spec: CommandSpec, request: Request): void {
     if (isScript(spec)) return this.script(connection, [], { spec, args: request.args }, AS_IT_IS);
     const command = this.encodedFor(connection, spec, request);
-    // One Redis does MGET and DEL at one instant.
+    // A standalone Redis runs MGET and DEL atomically, so they are not split.
     const isWhole =
       this.#deps.options.isStandalone === true &&
       this.supports('cross-slot-commands') &&
@@ -141,7 +147,7 @@ export class Forwarder {
     this.forward(connection, routed, hasNulls ? withNulls : wrap);
   }
 
-  /** For an answer that may come in parts. */
+  /** Wraps a ticket so that an answer that comes in parts is reassembled. */
   #gathered(connection: Asker, routed: Routed): TicketWrapper {
     const { id: client, protocol } = connection;
     const encode = (words: Words): Buffer => this.shaped({ protocol }, words);

@@ -16,10 +16,13 @@ export interface ChangeRelay {
   readonly name: string;
   /** Whether the slaves report all changed keys. */
   readonly isListening: boolean;
-  /** Asks them to. If it returns false, `then` is called when they do. */
+  /** Asks the slaves to report all changes. If it returns false, `then` is called once they do. */
   listen(then: () => void): boolean;
   stopListening(): void;
-  /** Whether all has been heard that this slave, or every one, has reported so far. If not, `then` is called when it has. */
+  /**
+   * Whether all reports sent so far by slave `only`, or by all slaves, have arrived. If not, `then` is called when they
+   * have.
+   */
   catchUp(only: SlaveId | undefined, then: () => void): boolean;
   /** Clients are blocked on these keys, so their changes are needed. */
   subscribe(keys: readonly Key[]): void;
@@ -27,10 +30,10 @@ export interface ChangeRelay {
   unsubscribe(): void;
 }
 
-/** Changes what is the same at all servers. `then` is called when it is done, with the reason if it is refused. */
+/** Changes cluster-wide state. `then` is called when that is done, or with the reason if it is refused. */
 type Changing<T> = (connection: Connection, wanted: T, then: (refusal: string | undefined) => void) => void;
 
-/** The process around it. */
+/** The process in which the gateway runs. */
 export interface GatewayHost {
   readonly relay: ChangeRelay;
   /** Passes an input to the machine. */
@@ -39,7 +42,7 @@ export interface GatewayHost {
   admin(connection: Connection, word: Buffer, args: readonly Buffer[]): void;
   /** The gateway's address for CLUSTER NODES. */
   address(): Omit<Answerer & { readonly kind: 'gateway' }, 'kind'>;
-  /** Answers CLUSTER … and KEYRANGE, if the gateway is part of a slave and clients take it for that one. */
+  /** Answers CLUSTER … and KEYRANGE, if the gateway is part of a slave and appears to clients as that slave. */
   readonly clusterReply:
     ((spec: CommandSpec, args: readonly Buffer[], database: number) => Reply) | undefined;
   /** A client is told that the outcome of a write is not known. */

@@ -17,7 +17,7 @@ export class Hearing {
   /** The clients for whose next batch the gateway has caught up. */
   readonly #caughtUp = new WeakSet<object>();
 
-  /** `onlySource`: the one slave that runs commands, if there is such a one. */
+  /** `onlySource` returns the slave that runs all commands, if a single slave does. */
   constructor(relay: ChangeRelay, subscribers: Subscribers, onlySource: () => SlaveId | undefined) {
     this.#relay = relay;
     this.#subscribers = subscribers;
@@ -35,8 +35,8 @@ export class Hearing {
   }
 
   /**
-   * Holds back a client that asks for changes until the slaves report them, and have reported the earlier ones. The reply to PING
-   * comes behind all of those, too.
+   * Holds back a client that asks for changes until the slaves report changes, and all earlier reports have arrived. A
+   * listening client's PING also waits for those reports. Returns whether the client is held back.
    */
   holds(connection: DispatcherConnection, spec: CommandSpec, args: readonly Buffer[]): boolean {
     const isAsking = asksForChanges(spec, args);
@@ -55,7 +55,10 @@ export class Hearing {
     this.#caughtUp.delete(connection);
   }
 
-  /** For the answer to a forwarded command. A write without a mark waits until the gateway has caught up. */
+  /**
+   * Delays a forwarded command's answer until its report has arrived. A write without a mark waits until the gateway
+   * has caught up.
+   */
   reported(expected: Expected, isWrite: boolean, ticket: Ticket): Ticket {
     const isHeld = expected.mark !== undefined || (isWrite && this.#subscribers.tracking.isFollowed);
     return isHeld ? this.#answers.holding(expected, ticket) : ticket;

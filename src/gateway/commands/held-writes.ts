@@ -13,7 +13,7 @@ export class HeldWrites {
   readonly #host: Pick<GatewayHost, 'feed'>;
   readonly #clock: WaveOptions['clock'];
   readonly #wave: Wave;
-  /** By the id of their connection: the clients that have written. */
+  /** The clients that have written, by connection id. */
   readonly #writers = new Map<number, Writer>();
   #held: Input[] = [];
   #heldWrites = 0;

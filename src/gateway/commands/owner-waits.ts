@@ -22,21 +22,21 @@ export interface WaitsHost {
   readonly clock: Pick<Clock, 'after'>;
   /** Sends `PIAZZA …` as a numbered write, behind everything that was sent to the partition before. */
   write(partition: Partition, words: readonly string[], hear: (reply: Reply) => void): void;
-  /** Sends it at once, and may lose it. */
+  /** Sends `PIAZZA …` at once, without a guarantee of delivery. */
   tell(partition: Partition, words: readonly string[]): void;
 }
 
 /** The waits at one partition. */
 interface Waits {
   readonly partition: Partition;
-  /** By their ids, which rise. */
+  /** The open waits by id. Ids only rise. */
   readonly open: Map<number, OpenWait>;
   /** All deliveries up to this number have come. */
   heard: number;
-  /** The bytes of the deliveries whose arrival the owner has not been told of. */
+  /** The bytes of received deliveries that have not been acknowledged to the owner. */
   untoldBytes: number;
   hasTimer: boolean;
-  /** `due`: it is not known who still waits there, and no UNBLOCKALL has been sent since. */
+  /** `due` means that it is unknown which clients still wait at the owner, and no UNBLOCKALL has been sent yet. */
   doubt: 'none' | 'due' | 'asked';
   /** An UNBLOCKALL is in flight, or will be sent after a pause. */
   isAsking: boolean;
@@ -49,18 +49,21 @@ interface Waits {
 interface OpenWait {
   readonly wait: Wait;
   isWithdrawn: boolean;
-  /** Whether its BLOCK has been answered. One that is sent again may be answered after later commands, and with an element. */
+  /**
+   * Whether the wait's BLOCK has been answered. A resent BLOCK may be answered after later commands, and with an
+   * element.
+   */
   isBlocked: boolean;
-  /** How it ends if that answer only says that it waits. */
+  /** The outcome to give if the pending answer to BLOCK only says that the client waits. */
   ending: Reply;
 }
 
-/** The owner is told once in this time which deliveries have come, and sooner if it keeps so many bytes of them. */
+/** Deliveries are acknowledged to the owner at this interval, or as soon as they amount to `UNTOLD_BYTES_MAX`. */
 const TELL_EVERY_MS = 1_000;
 const UNTOLD_BYTES_MAX = 4 << 20;
 const DELIVERY_COST = 300;
 
-/** After an UNBLOCKALL that has settled nothing. */
+/** The pause before retrying an UNBLOCKALL that has settled nothing. */
 const PAUSE_MS = 100;
 
 const unknown = uncertain('slave-silent');
@@ -76,7 +79,9 @@ export class OwnerWaits {
     this.#host = host;
   }
 
-  /** `send` sends the BLOCK with this id, whose answer goes to the ticket. Returns what withdraws the wait. */
+  /**
+   * `send` sends the BLOCK with this id, whose answer goes to the ticket. Returns a function that withdraws the wait.
+   */
   begin(partition: Partition, wait: Wait, send: (id: number, ticket: Ticket) => void): () => void {
     const waits = this.#waitsAt(partition);
     const id = (this.#lastId += 1);
@@ -156,7 +161,7 @@ export class OwnerWaits {
     else this.#tellSoon(waits);
   }
 
-  /** Also while clients only wait: a link on which nothing is sent could be dead for hours before anybody notices. */
+  /** Schedules a SERVED, even while clients only wait: an idle link could be dead for hours before anybody notices. */
   #tellSoon(waits: Waits): void {
     if (waits.hasTimer) return;
     waits.hasTimer = true;
@@ -188,13 +193,13 @@ export class OwnerWaits {
     this.#settle(waits);
   }
 
-  /** One DELIVERED at a time asks for all that have been unblocked before it. */
+  /** Sends DELIVERED to settle all waits that were unblocked so far. Only one is in flight at a time. */
   #settle(waits: Waits): void {
     if (waits.isSettling || waits.unblocked.length === 0) return;
     const ids = waits.unblocked.splice(0);
     waits.isSettling = true;
     this.#host.write(waits.partition, ['DELIVERED', `${waits.partition}`], (last) => {
-      // In doubt an UNBLOCK may have been lost, or sent on another link than the one on which its waiter is.
+      // While `doubt` is set, an UNBLOCK may have been lost, or sent on a different link from its waiter's.
       const isSettled = typeof last === 'number' && last <= waits.heard && waits.doubt === 'none';
       if (!isSettled && ids.some((id) => waits.open.has(id))) this.doubt([waits.partition]);
       const outcome = last instanceof Failure ? outcomeAfter(last) : isSettled ? NO_LIST : undefined;
@@ -223,7 +228,7 @@ export class OwnerWaits {
     });
   }
 
-  /** What the waits are told that were sent before an UNBLOCKALL with this reply. Undefined: it is not known yet. */
+  /** The outcome of the waits that were sent before an UNBLOCKALL with this reply. Undefined if it is not known yet. */
   #outcomeOf(waits: Waits, reply: Reply, heardThen: number): Reply {
     if (reply instanceof Failure) return isLostPartition(reply.text) ? reply : undefined;
     const [last, isComplete] = isList(reply) ? reply : [];

@@ -32,7 +32,7 @@ export class PendingReplies {
     if (ticket === undefined) return;
     if (raw === undefined) return ticket.answer(reply);
     if (isError(raw)) return this.#fail(ticket, raw, lane);
-    // It is in RESP2, where null looks different, or in the form for which the slave was asked.
+    // A null is encoded anew, since it differs between RESP2 and RESP3. Other replies already have the client's form.
     if (isNull(raw)) ticket.answer(raw[0] === LIST ? NO_LIST : undefined);
     else ticket.answerRaw(raw);
   }
@@ -42,7 +42,7 @@ export class PendingReplies {
     ticket.answerRaw(namingCause(raw));
   }
 
-  /** For the ticket of a flush. `ended` is called whatever its outcome. */
+  /** Wraps the ticket of a flush. `ended` is called whatever the outcome. */
   flushing(ticket: Ticket, ended: () => void): Ticket {
     return after((reply) => {
       const cause = reply instanceof Failure ? causeOf(reply.text) : undefined;
@@ -58,6 +58,6 @@ export class PendingReplies {
   }
 }
 
-/** In either version. */
+/** Whether a reply is null, in RESP2 or RESP3. */
 export const isNull = (raw: Buffer): boolean =>
   raw[0] === NULL || (raw.length === NULL_BYTES && raw[1] === 0x2d && (raw[0] === BULK || raw[0] === LIST));

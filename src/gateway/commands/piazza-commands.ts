@@ -26,10 +26,13 @@ import type { GatewayHost } from './gateway-host.ts';
 import { route, type Routed, routeScan, routeSnapshot } from '../route.ts';
 import type { TicketWrapper } from './tickets.ts';
 
-/** The words become JSON, and cross the link on which the leader is heard. All partitions or the longest key take less. */
+/**
+ * The size limit of a command for the leader. Its words become JSON, and share the link that carries the leader's signs
+ * of life. A list of all partitions, or the longest key, still fits.
+ */
 const LEADER_BYTES_MAX = 1 << 20;
 
-/** What each word takes beside its bytes. */
+/** The overhead that is counted for each word. */
 const WORD_BYTES = 32;
 
 const tooLongForLeader = fault('LIMIT', 'the arguments of this PIAZZA command may take 1 MiB');
@@ -56,7 +59,7 @@ export class PiazzaCommands {
     trace: (connection, args) =>
       this.#passOn(connection, args, tracedCommandIn(args.slice(2), this.#options.clock)),
     once: (connection, args) => {
-      // Without arguments: the time by which its `until` counts.
+      // Without arguments, ONCE returns the time of the clock that `until` refers to.
       if (args.length === 2) connection.reply(this.#options.clock.wall());
       else this.#passOn(connection, args, numberedCommandIn(args.slice(2)));
     },
@@ -127,7 +130,7 @@ export class PiazzaCommands {
     });
   }
 
-  /** For a write of a move. */
+  /** Forwards a write of a move to the partition's owner. */
   #toOwner(
     connection: Connection,
     words: readonly Buffer[],

@@ -20,12 +20,15 @@ import { isFlush } from '../../redis/types/generic/flush.ts';
 
 const ERROR = 0x2d;
 
-/** Scripts that their client has not sent in this form. */
+/** The requests that the gateway has rewritten to their `_RO` form. */
 const restated = new WeakSet<Request>();
 
 export const isRestated = (request: Request): boolean => restated.has(request);
 
-/** Why the port for reads does not run it. A client that takes redirects is sent to the master, for reads too unless it has said READONLY. */
+/**
+ * The error with which the read port refuses a command, if any. A client that takes redirects is sent to the master,
+ * even for reads unless it has sent READONLY.
+ */
 export function refusalOfReplica(
   { takesRedirects, hasSaidReadOnly }: Session,
   { spec, args }: Queued,
@@ -41,7 +44,7 @@ export function refusalOfReplica(
 const isChange = (spec: CommandSpec, args: readonly Buffer[]): boolean =>
   spec.kind === 'write' || isFlush(spec) || isLibrariesChange(spec, args);
 
-/** Undefined if it is no script that may write. */
+/** Rewrites a script call to its `_RO` form. Undefined unless the command is a script that may write. */
 export function asReadOnly(given: CommandSpec, { args }: Request): Restated | undefined {
   const name = isScript(given) && given.kind === 'write' ? Buffer.from(`${given.name}_ro`) : EMPTY;
   const spec = commandOf(name);
@@ -63,7 +66,7 @@ export const answeringAsReplica = (ticket: Ticket): Ticket => ({
   answerRaw: (raw) => (raw[0] === ERROR ? ticket.answer(asReplica(decodeReply(raw))) : ticket.answerRaw(raw)),
 });
 
-/** The same for the scripts of a transaction. */
+/** Like `answeringAsReplica`, for the scripts of a transaction. */
 export const finishingAsReplica =
   (finish: Finish = (theirs) => theirs): Finish =>
   (theirs) =>

@@ -17,11 +17,11 @@ interface Host {
   unreported(mark: Mark): void;
 }
 
-/** What a command will be reported with. */
+/** The reports that are expected for a command. */
 export interface Expected {
-  /** Undefined: its answer waits until the gateway has caught up. */
+  /** Without a mark, the answer waits until the gateway has caught up. */
   readonly mark: Mark | undefined;
-  /** One for each of its parts. */
+  /** The number of reports: one for each part of the command. */
   readonly reports: number;
   /** A blocking command that ends with nil has no report. */
   readonly isBlocking?: true;

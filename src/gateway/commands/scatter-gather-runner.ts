@@ -11,7 +11,7 @@ import type { Routed } from '../route.ts';
 
 /** What scatter-gather commands need from the gateway. */
 export interface ScatterGatherHost {
-  /** Returns the number for a command of this scatter-gather command. The ticket gets its answer. */
+  /** Registers a ticket for the answer to a subrequest, and returns the subrequest's number. */
   expect(ticket: Ticket): number;
   ask(client: number, commands: readonly Routed[]): void;
   isConnected(client: number): boolean;

@@ -1,8 +1,8 @@
-/** The master and the replicas that a gateway names which stands for one Redis. */
+/** The master and the replicas that a gateway reports when it acts as one Redis. */
 import type { View } from '../../common/view.ts';
 import type { Standalone } from '../../redis/session/standalone.ts';
 
-/** For `piazza-server`, whose slaves have the ports for clients. */
+/** The machines of `piazza-server`, where the slaves' ports are the client ports. */
 export function machinesIn(view: View | undefined): Standalone {
   const [owner, ...followers] = (view?.configurations[0]?.members ?? []).map(({ slave }) =>
     view?.slaves.get(slave),

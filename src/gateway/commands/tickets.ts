@@ -28,13 +28,13 @@ export function holding(client: Pausable, ticket: Ticket): Ticket {
   return after(() => client.letGo(), ticket);
 }
 
-/** For a transaction that the owner carries out in part: the gateway completes the answer. */
+/** Completes the owner's answer with `finish`, as for a transaction that the owner runs only in part. */
 export function completed(finish: Finish, ticket: Ticket, decode = decodeReply): Ticket {
   const complete = (theirs: Reply): void => ticket.answer(finish(theirs));
   return { answer: complete, answerRaw: (raw) => complete(decode(raw)) };
 }
 
-/** For the answer to a step of a transaction. What the owner has replied to each command reaches the client byte for byte. */
+/** Wraps the ticket of a transaction step. The owner's reply to each command reaches the client byte for byte. */
 export function forTransaction(finish: Finish | undefined, protocol: Protocol): TicketWrapper | undefined {
   if (finish === undefined) return protocol === 3 ? withNulls : undefined;
   const decode = (raw: Buffer): Reply =>
@@ -44,13 +44,15 @@ export function forTransaction(finish: Finish | undefined, protocol: Protocol): 
 
 const ONE = '*1\r\n';
 
-/** For a command that was sent as a transaction of its own. An error is that of the transaction. */
+/**
+ * Unwraps the reply to a single command that was sent as a transaction. An error of the transaction passes unchanged.
+ */
 export const onlyAnswer = (ticket: Ticket): Ticket => ({
   answer: (reply) => ticket.answer(reply),
   answerRaw: (raw) => ticket.answerRaw(raw[0] === ARRAY ? raw.subarray(ONE.length) : raw),
 });
 
-/** For a write that its client has numbered. */
+/** Wraps the ticket of a write that its client has numbered; see `forNumbering`. */
 export const numbered = (ticket: Ticket): Ticket => ({
   answer: (reply) => ticket.answer(reply),
   answerRaw: (raw) => ticket.answerRaw(forNumbering(raw)),
@@ -61,13 +63,13 @@ const BULK = 0x24;
 const ARRAY = 0x2a;
 const LF = 0x0a;
 
-/** For a list in RESP2 that may have nulls in it: they look different in RESP3. */
+/** Converts the nulls in a RESP2 list to their RESP3 form. */
 export const withNulls = (ticket: Ticket): Ticket => ({
   answer: (reply) => ticket.answer(reply),
   answerRaw: (raw) => ticket.answerRaw(nullsInThree(raw)),
 });
 
-/** Elements follow each other, however they are nested. */
+/** A linear scan is enough, since elements follow each other however they are nested. */
 function nullsInThree(raw: Buffer): Buffer {
   if (!raw.includes('-1\r\n')) return raw;
   const pieces: Buffer[] = [];

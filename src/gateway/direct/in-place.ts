@@ -1,4 +1,6 @@
-/** Plain reads and writes of a gateway's clients, which the slave in its process takes from the bytes in which they came. */
+/**
+ * The fast path of a gateway's clients: the local slave takes plain reads and writes straight from the input buffer.
+ */
 import { invariant } from '../../common/invariant.ts';
 import type { Input, Output } from '../../common/wire/in-place.ts';
 import { commandOf, type CommandSpec } from '../../redis/commands/registry.ts';
@@ -24,7 +26,7 @@ export class InPlace {
     this.#set = set;
   }
 
-  /** Only for a connection whose earlier commands are all answered. Returns how many it has answered. */
+  /** Answers plain reads, and returns their number. All earlier commands of the connection must have been answered. */
   answer(connection: Connection, input: Input, output: Output): number {
     const client = this.#dispatcher.passing(connection);
     if (client === undefined) return 0;

@@ -1,4 +1,7 @@
-/** The way of one client's commands at a gateway that stands for one Redis: direct (`direct.ts`) or forwarded (`open-reads.ts`). */
+/**
+ * The path of one client's commands at a gateway that acts as one Redis: direct (`direct.ts`) or forwarded
+ * (`open-reads.ts`).
+ */
 import { causeOf } from '../../common/fault.ts';
 import { slot } from '../../common/ids.ts';
 import { Failure, OK } from '../../common/reply.ts';
@@ -21,7 +24,9 @@ export class Way {
   readonly direct: Direct | undefined;
   readonly #reads: OpenReads;
   readonly #transaction: Transaction;
-  /** Of the command in hand: its spec if it reads a few values, and whether its answer is just OK. */
+  /**
+   * `#read` is the current command's spec if it reads only a few values; `#isPlainSet` says that its answer is just OK.
+   */
   #read: CommandSpec | undefined;
   #isPlainSet = false;
 
@@ -41,7 +46,7 @@ export class Way {
     return (kind === 'write' || name === 'watch') && this.#waits('owner', true);
   }
 
-  /** The same for `PIAZZA …`, which may carry any command. */
+  /** Like `mustWait`, for `PIAZZA …`, which may carry any command. */
   mustWaitToForward(): boolean {
     this.#take();
     return this.#waits('gateway', true);

@@ -7,15 +7,15 @@ import { messageOf } from '../../common/util/thrown.ts';
 import type { Family } from '../../redis/rdb/opening.ts';
 import type { OwnLogin } from '../../redis/users/io/passwords.ts';
 
-/** Of what the process says, so much of the end is kept. */
+/** How much of the end of the process's standard error is kept. */
 const SAID_CHARACTERS_MAX = 500;
 
 export interface DumpFile {
-  /** It must not exist. */
+  /** The file must not exist yet. */
   readonly path: string;
-  /** So much of its file system stays free. */
+  /** The space that must stay free on the file system. */
   readonly spareBytes: number;
-  /** Who is to load it. */
+  /** The family of servers that is to load the dump. */
   readonly family: Family | undefined;
 }
 
@@ -24,11 +24,11 @@ export interface BackupOrder {
   readonly address: Address;
   readonly login: OwnLogin;
   readonly secretFile: string | undefined;
-  /** Left out: it writes to standard output. */
+  /** Without a file, the dump goes to standard output. */
   readonly file?: DumpFile;
 }
 
-/** The bytes of a backup. Rejects at their end if it is not whole. */
+/** Streams a backup. Throws at the end if the backup is incomplete. */
 export async function* dumpOf(order: BackupOrder): AsyncIterable<Buffer> {
   const { child, failure } = start(order);
   try {
@@ -61,7 +61,7 @@ function start(order: BackupOrder): { child: ChildProcess; failure: Promise<stri
   return { child, failure };
 }
 
-/** Resolves when it has ended: with why, unless that was well. */
+/** Resolves when the process has ended: with the reason if it failed, otherwise with undefined. */
 function failureOf(child: ChildProcess): Promise<string | undefined> {
   let said = '';
   child.stderr?.on(

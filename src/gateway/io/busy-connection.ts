@@ -47,7 +47,7 @@ export class BusyConnection {
     return this.#dialled.remoteAddress;
   }
 
-  /** Only after `opened`. The bytes leave at the end of a turn of the sockets, and otherwise at once. */
+  /** Call this only after `opened`. During an epoll turn the bytes are sent at its end, otherwise at once. */
   send(bytes: Buffer): void {
     this.#output.send(bytes);
   }

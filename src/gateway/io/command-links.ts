@@ -12,7 +12,7 @@ import { SlaveConnections } from './slave-connections.ts';
 /** As in `slave-connections.ts`. */
 export interface LinkEvents {
   opened(link: LinkName): void;
-  /** None: a long command or reply gets on, so the slave is not silent. */
+  /** An empty list means that a long command or reply is making progress, so the slave is not silent. */
   replies(link: LinkName, replies: readonly Buffer[]): void;
   closed(link: LinkName, unsent: number, why: string): void;
 }

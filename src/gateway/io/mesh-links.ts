@@ -1,5 +1,6 @@
 /**
- * The shell of the mesh (`redis/pubsub/mesh.ts`): dials the ports for clients of all other servers that this process knows.
+ * The I/O layer of the pub/sub mesh (`redis/pubsub/mesh.ts`): dials the client ports of all other servers that this
+ * process knows.
  *
  *     a slave     dials the other slaves of its view
  *     a gateway   of a coordination server dials all slaves, and the other such gateways
@@ -28,8 +29,8 @@ import { dialListOf, type DialAddress } from '../dial-list.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
 /**
- * A slave may be silent for so much longer than a script may run, or than it is known to be busy. If it is dead, the view says so
- * much sooner.
+ * How long a slave may stay silent beyond a script's time limit, or after it was last known to be busy. If it is dead,
+ * the view says so much sooner.
  */
 const SLAVE_SLACK_MS = 5_000;
 
@@ -41,7 +42,7 @@ const GATEWAYS_MS_MAX = 1_000;
 const CLOSING_MS = 500;
 const LOOK_MS = 5;
 
-/** A server that has dropped us may have closed the link while the network was down, and then we were not told. */
+/** TCP keep-alive detects links that the other server closed unnoticed while the network was down. */
 const KEEP_ALIVE_MS = 2_000;
 
 const GATEWAY = 'gateway:';
@@ -65,7 +66,7 @@ export class MeshLinks {
   readonly #gatewaysExpected: number;
   readonly #connections: SlaveConnections<string>;
   readonly #links = new Map<string, Link>();
-  /** Slaves of the release before. */
+  /** Slaves of the previous release, which do not support the mesh. */
   readonly #earlier = new Set<string>();
   #view: View | undefined;
   #gateways: ReadonlyMap<string, Address> = new Map();
@@ -103,7 +104,7 @@ export class MeshLinks {
     return this.#earlier.size > 0;
   }
 
-  /** `view`: the one that is in force. */
+  /** Connects to the slaves of the current view. */
   follow(view: View): void {
     if (this.#view === undefined) idleClock.after(GATEWAYS_MS_MAX, () => this.pubsub.expectNoMore());
     this.#view = view;

@@ -38,11 +38,11 @@ export interface GatewayCallbacks {
   readonly clusterReply?: (spec: CommandSpec, args: readonly Buffer[], database: number) => Reply;
   /** Changes the users. Resolves with the reason if that fails. Left out where they cannot be changed. */
   readonly changeUsers?: (request: UsersRequest, by: string) => Promise<string | undefined>;
-  /** The same for the libraries of functions. */
+  /** Like `changeUsers`, for the libraries of functions. */
   readonly changeLibraries?: (change: LibrariesChange, by: string) => Promise<string | undefined>;
   /** How many commands this process has answered without the gateway. INFO counts them, too. */
   commandsBeside?(): number;
-  /** What INFO leaves out, because it is the work of other machines' clients, and counts there. */
+  /** The load from other machines' clients. INFO leaves it out, because those machines count it. */
   ofServers?(): ServersShare | undefined;
   /** The sections of INFO that only this process has. */
   info(): readonly InfoSection[];
@@ -71,10 +71,10 @@ export interface ClusterFacts {
 export interface Coordination extends Required<
   Pick<GatewayCallbacks, 'admin' | 'changeUsers' | 'changeLibraries'>
 > {
-  /** The users as it knew them when it started. Undefined if it could not know them. */
+  /** The users that the coordination server knew at its start. Undefined if it could not know them. */
   readonly users: readonly string[] | undefined;
   readonly facts: ClusterFacts;
-  /** Called when they have changed. */
+  /** Called when `facts` has changed. */
   onFacts: () => void;
 }
 
@@ -83,7 +83,7 @@ export interface GatewayOptions {
   readonly host: string;
   /** 0: the system picks one. */
   readonly port: number;
-  /** For CLUSTER NODES. */
+  /** The peer port that CLUSTER NODES shows. */
   readonly peerPort: number;
   readonly settings: ClusterSettings;
   /**
@@ -91,15 +91,15 @@ export interface GatewayOptions {
    * it is always any member.
    */
   readonly readFrom: 'owner' | 'any';
-  /** The slave in whose process it runs, which answers reads of what it holds. */
+  /** The slave in whose process the gateway runs. It answers the reads of the partitions that it holds. */
   readonly near?: SlaveId;
-  /** Whether it stands for one Redis, if the cluster has one partition. */
+  /** Whether the gateway acts as one Redis, provided that the cluster has one partition. */
   readonly isStandalone?: boolean;
-  /** Whether other machines have clients of that Redis, too. */
+  /** Whether other machines also serve clients as the same standalone Redis. */
   readonly isOneOfSeveral?: boolean;
-  /** With it, commands go to the slave `near` without a connection while that owns them. */
+  /** If set, commands are passed to the slave `near` in-process while it is the owner. */
   readonly local?: LocalSlave | undefined;
-  /** For TIME and the like. Left out: that of the system. */
+  /** The clock for TIME and the like. Default: the system's. */
   readonly clock?: Clock;
   /** Left out where SENTINEL is not answered. */
   readonly sentinel?: Sentinel | undefined;
@@ -107,26 +107,26 @@ export interface GatewayOptions {
   readonly allowFlush: boolean;
   /** Piazza's version. */
   readonly version: string;
-  /** For SHUTDOWN. Left out where clients cannot stop the process. */
+  /** Implements SHUTDOWN. Omitted where clients cannot stop the process. */
   readonly shutDown?: ((why: string) => void) | undefined;
-  /** For SAVE. Left out where no dumps are written. */
+  /** Implements SAVE. Omitted where no dumps are written. */
   readonly saving?: Saving | undefined;
-  /** For CONFIG. */
+  /** The settings that CONFIG reads and changes. */
   readonly configuration: Settings;
   /** Shared with other dispatchers of the process. */
   readonly accounts: Accounts;
   /** Shared with other dispatchers of the process. */
   readonly dataset: DatasetState;
-  /** Those of the process, if others of it know scripts, too. */
+  /** The process's script interpreter, if other dispatchers share it. */
   readonly scripts?: Interpreter;
-  /** That of the process. Left out: messages reach only the gateway's own clients. */
+  /** The process's pub/sub. Without it, messages reach only the gateway's own clients. */
   readonly pubsub?: PubSub;
   readonly callbacks: GatewayCallbacks;
   readonly limits?: Partial<RespLimits>;
   readonly sockets?: RespServerOptions['sockets'];
   readonly encryption?: RespServerOptions['encryption'];
   readonly log?: RespServerOptions['log'];
-  /** With it, connections to slaves are encrypted. */
+  /** If set, connections to slaves are encrypted. */
   readonly secret?: ClusterSecret | undefined;
 }
 
@@ -144,7 +144,7 @@ export interface GatewayCounters {
   readonly messagesMissed: number;
 }
 
-/** Of the process that has a server's port for clients. In `piazza-server` its main thread knows them. */
+/** The statistics of the process that has a server's client port. In `piazza-server`, the main thread has them. */
 export interface OwnFigures {
   /** Undefined in a coordination server. */
   readonly slave: SlaveId | undefined;
@@ -160,7 +160,7 @@ export interface Gateway {
   readonly dispatcher: CountingDispatcher & { readonly pause: ClientPause };
   /** How long forwarded commands took. Whoever shows them clears them. */
   readonly latencies: Latencies;
-  /** Delivers a message to its clients. */
+  /** Delivers a message to the gateway's clients. */
   deliver(message: Message): void;
   /** The `accounts` have changed. */
   usersChanged(): void;
@@ -171,7 +171,7 @@ export interface Gateway {
   close(): Promise<void>;
 }
 
-/** A gateway has some settings for life. Whether it can go on with others. */
+/** Whether a running gateway can go on under new settings. Those compared here are fixed for its lifetime. */
 export const isServedAlike = (a: ClusterSettings, b: ClusterSettings): boolean =>
   a.partitions === b.partitions &&
   a.replication === b.replication &&

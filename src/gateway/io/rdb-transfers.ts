@@ -24,7 +24,7 @@ import { dumpOf } from './backup-child.ts';
 const UNREAD_BYTES_MAX = 1 << 20;
 const LOOK_MS = 5;
 
-/** A snapshot that nobody reads for so long has ended anyway. */
+/** How long the client may stop reading. A snapshot that is unread for this long has expired anyway. */
 const STALL_MS_MAX = 60_000;
 
 const busy = new Failure('ERR another backup is being sent: try again when it is done');
@@ -48,7 +48,7 @@ export class RdbTransfers {
   send(connection: DispatcherConnection): void {
     if (this.#isBusy) return connection.reply(busy);
     this.#isBusy = true;
-    // Its answer is pushed, piece by piece.
+    // The real answer to SYNC is pushed, piece by piece.
     connection.replyRaw(EMPTY);
     void this.#transfer(connection).finally(() => {
       this.#isBusy = false;

@@ -22,7 +22,7 @@ import { SlaveConnections } from './slave-connections.ts';
 const WAITING_BYTES_MAX = 16 << 20;
 
 export interface RelayEvents {
-  /** Passes a message of its own clients on to other gateways of the cluster. */
+  /** Passes a message from this gateway's clients on to the other gateways. */
   share(message: Message): void;
   /** Whether another gateway passes the messages of slaves on to the others. */
   isSecond(): boolean;
@@ -39,7 +39,7 @@ export class Relay {
 
   constructor(secret: ClusterSecret | undefined, events: RelayEvents) {
     this.#events = events;
-    // Without the last word, slaves would take this gateway for one that knows no mesh.
+    // Without SPARE, slaves would assume that this gateway does not support the mesh.
     this.#slaves = new SlaveConnections(['PIAZZA', 'RELAY', 'SPARE'], secret, {
       opened: (slave) => {
         this.#waiting.set(slave, 0);

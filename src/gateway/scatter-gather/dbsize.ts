@@ -4,13 +4,13 @@
  *     each owner is asked once, and counts what it owns ──► the sum
  *       └── one refuses, is away, or has handed a partition over ──► each partition is counted for itself ──► the sum
  *
- * While partitions change hands, what the owners count is no whole: one may be counted twice, or not at all. Members refuse to
- * count while they are fenced (`countOwned` in `slave/serving/scan.ts`), and the view tells of the rest. Then each partition is
- * asked in its lane, and waits as long as any other command would. This costs more, but not every leadership transfer has to be over at
- * the same moment. If a partition is lost, there is no sum, and the answer is an error (W6).
+ * While partitions change owner, a partition may be counted twice, or not at all. The gateway notices this: members
+ * refuse to count while they are fenced (`countOwned` in `slave/serving/scan.ts`), and the view shows the other cases.
+ * Then each partition is asked in its lane, and waits as any other command would. This costs more, but needs no moment
+ * that is free of leadership transfers. If a partition is lost, there is no sum, and the answer is an error (W6).
  *
- * A gateway beside the leader hears of a new owner before any slave does. One elsewhere may hear of it later. If partitions change
- * hands in the very moment in which it asks their owners, the sum may be wrong.
+ * A gateway in the leader's process hears of a new owner before any slave does; other gateways may hear of it later. If
+ * partitions change owner just as such a gateway asks, the sum may be wrong.
  */
 import { supports } from '../../common/feature-version.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -67,7 +67,9 @@ function countEach(state: State, whole: Forward, database: number, now: Instant)
   }
 }
 
-/** Whether so many questions may take the place of the whole. If not, it is refused. */
+/**
+ * Counts the subrequests in `live` in place of the whole command. If there is no room, refuses it and returns false.
+ */
 function hasRoom(state: State, whole: Forward, questions: number): boolean {
   if (state.live - 1 + questions > state.config.commandsMax) {
     answer(state, whole, failure('TRYAGAIN', TOO_MANY));
@@ -77,7 +79,7 @@ function hasRoom(state: State, whole: Forward, questions: number): boolean {
   return true;
 }
 
-/** Whether it is a question to one of the owners. */
+/** Whether the command is a DBSIZE subrequest to an owner. */
 export const isCount = ({ merge }: Forward): boolean => merge?.form.kind === 'dbsize';
 
 /** Takes an owner's answer. When all have answered, the sum is known, or each partition is asked for. */
@@ -88,7 +90,7 @@ export function onCount(state: State, part: Forward, raw: Buffer, now: Instant):
   const error = failed ?? (isError(raw) ? raw : undefined);
   const isAnswer = error === undefined ? form.moves === state.moves : refusalOf(error, false) === undefined;
   if (merge.pending > 1 || isAnswer || !canCountEach(state)) return answer(state, part, raw);
-  // Instead of the last part, the whole is unanswered again.
+  // The whole command takes the last part's place in `live`.
   part.answered = true;
   part.bytes = EMPTY;
   countEach(state, whole, form.database, now);
@@ -97,7 +99,7 @@ export function onCount(state: State, part: Forward, raw: Buffer, now: Instant):
 /** Slaves of the version before cannot say how many keys a partition has. While there are any, a refusal is the answer. */
 const canCountEach = ({ view }: State): boolean => view === undefined || supports(view, 'partition-counts');
 
-/** A link has closed. What was asked on it is not answered any more. */
+/** Fails the DBSIZE subrequests that were in flight on a closed link. */
 export function loseCounts(state: State, { inflight }: Link, now: Instant): void {
   for (const forward of inflight) if (isCount(forward)) onCount(state, forward, LINK_BROKEN, now);
 }

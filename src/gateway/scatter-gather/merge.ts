@@ -47,7 +47,7 @@ export function mergePart(merge: Merge, part: Forward, raw: Buffer): void {
   if (merge.pending === 0) conclude(merge);
 }
 
-/** The client need not wait for the other parts, and nothing of them is kept. */
+/** Refuses a reply that is too large, at once: the other parts are neither awaited nor kept. */
 function refuse(merge: Merge): void {
   merge.pending = merge.values.length = 0;
   merge.whole.answered = true;
@@ -92,7 +92,7 @@ function conclude(merge: Merge): void {
 
 const replyOf = ({ form, sum, values }: Merge): Reply => (form.kind === 'values' ? values : sum);
 
-/** How many keys a partition has in a database. Its answer has `[database, keys]` for each that has any. */
+/** The key count of a database, from a partition's answer, which has `[database, keys]` for each non-empty database. */
 function keysIn(raw: Buffer, database: number): number | undefined {
   const all = decodeReply(raw);
   if (!Array.isArray(all)) return undefined;
@@ -104,7 +104,7 @@ function keysIn(raw: Buffer, database: number): number | undefined {
 function takeValues(merge: Merge, places: readonly number[], raw: Buffer): boolean {
   const values = bulksOf(raw, places.length);
   if (values === undefined) return false;
-  // For values, the sum is that of their bytes.
+  // In the form `values`, `sum` counts the bytes of the replies.
   merge.sum += raw.length;
   places.forEach((place, index) => {
     merge.values[place] = values[index];

@@ -15,13 +15,13 @@ import type { Routed } from '../route.ts';
 
 interface Flushing {
   readonly partitions: number;
-  /** Undefined: all. */
+  /** Undefined means all databases. */
   readonly database: number | undefined;
   readonly isAllowed: boolean;
   readonly supports: Supports;
 }
 
-/** For FLUSHALL and FLUSHDB on the whole ring. */
+/** The scatter-gather command for FLUSHALL or FLUSHDB on the whole ring. */
 export const flushOf = (args: readonly Buffer[], flushing: Flushing): ScatterGather | Failure =>
   flushRefusal(args, flushing.isAllowed) ?? flush(flushing.partitions, flushing.database, flushing.supports);
 

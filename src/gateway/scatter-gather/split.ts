@@ -1,8 +1,8 @@
 /**
  * Splits a command with many keys into one for each slot; `merge.ts` combines their answers.
  *
- * There may be millions of keys, and nobody is served meanwhile. So they are gone through in their order, which is that in
- * memory, and no object is kept for any of them.
+ * There may be millions of keys, and nobody is served meanwhile. So the keys are visited in memory order, and no object
+ * is kept per key.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { key, type Partition, type Slot } from '../../common/ids.ts';
@@ -18,9 +18,9 @@ export interface RoutedPart {
 
 interface SlotPart {
   readonly places: number[];
-  /** What its keys take. */
+  /** The encoded size of the part's keys. */
   length: number;
-  /** Where it begins, and where its next word goes. */
+  /** Where the part begins in the shared buffer, and where its next word goes. */
   from: number;
   at: number;
 }
@@ -29,7 +29,7 @@ interface SlotPart {
 export const slotsOfWords = (args: readonly Buffer[], last = -1): readonly Slot[] =>
   args.slice(1, args.length + last + 1).map((word) => slotOf(key(word)));
 
-/** What stands behind the keys, such as the path of `JSON.MGET`, goes into each part. */
+/** Arguments after the keys, such as the path of `JSON.MGET`, are repeated in each part. */
 export function split(
   args: readonly Buffer[],
   slots: readonly Slot[],
@@ -56,7 +56,7 @@ export function split(
   }));
 }
 
-/** One buffer for all parts, with what stands before the keys of each. */
+/** Allocates one buffer for all parts, and writes each part's header and command name. */
 function begun(name: Buffer, parts: readonly SlotPart[], tail: readonly Buffer[]): Buffer {
   const wordsBeside = 1 + tail.length;
   const bytesBeside = [name, ...tail].reduce((sum, { length }) => sum + bulkBytes(length), 0);
