@@ -1,4 +1,4 @@
-/** What a server has answered, taken apart, and as text for people. */
+/** Takes server replies apart, and renders them as text. */
 import type { Answer, Cut } from '../common/message/console.ts';
 import { bytesText } from '../common/text/amounts.ts';
 import { bytesOf, escaped, textOf } from './keys.ts';
@@ -27,45 +27,45 @@ export function scalarOf(answer: Answer | undefined): Text | undefined {
 
 export const startOf = (text: Text | undefined): string => (isCut(text) ? text.start : (text ?? ''));
 
-/** Of an answer that is short by its nature, such as a cursor. */
+/** The text of an answer that is always short, such as a cursor. */
 export const wordOf = (answer: Answer | undefined): string => startOf(scalarOf(answer));
 
 export const textsOf = (answer: Answer | undefined): readonly Text[] =>
   listOf(answer).flatMap((one) => scalarOf(one) ?? []);
 
-/** All that is in it at any depth, without the lists themselves. */
+/** Flattens nested lists. */
 export const leavesOf = (answer: Answer): readonly Answer[] =>
   isList(answer) ? answer.flatMap(leavesOf) : [answer];
 
-/** Whether a list in it lacks elements. */
+/** Whether any list in the answer was truncated. */
 export const isPartial = (answer: Answer): boolean =>
   leavesOf(answer).some((leaf) => typeof leaf === 'object' && 'more' in leaf);
 
 export const inGroupsOf = <T>(size: number, all: readonly T[]): readonly (readonly T[])[] =>
   Array.from({ length: Math.ceil(all.length / size) }, (_, at) => all.slice(at * size, (at + 1) * size));
 
-/** The end of what was cut may be half a character. That does not make the rest binary. */
+/** A truncated string may end in half a UTF-8 character, which must not make it count as binary. */
 const LAST_CHARACTER = /[\xc2-\xf4][\x80-\xbf]{0,3}$/;
 
-/** Undefined if it is binary. */
+/** Decodes a string for display. Undefined if it is binary. */
 export const readableOf = (text: Text): string | undefined =>
   isCut(text) ? textOf(text.start.replace(LAST_CHARACTER, '')) : textOf(text);
 
 export const shownText = (text: Text): string => readableOf(text) ?? escaped(startOf(text));
 
-/** Marks of the direction of writing are among them, because they would turn the following words around. */
+/** The characters to escape. They include bidirectional controls, which would reverse the following text. */
 const ESCAPED = /[\\\n\t\u202a-\u202e\u2066-\u2069]/g;
 
-/** In the quotes of redis-cli, so that it can be typed again. Letters of all languages stay as they are. */
+/** Quotes a string as redis-cli does, so that it can be typed again. Letters of all languages stay as they are. */
 export function quotedText(text: Text): string {
   const inside = readableOf(text)?.replace(ESCAPED, (one) => escaped(bytesOf(one))) ?? escaped(startOf(text));
   return `"${inside.replaceAll('"', '\\"')}"${isCut(text) ? `… (${bytesText(text.bytes)})` : ''}`;
 }
 
-/** With quotes only where a command line needs them. */
+/** Quotes a word only if a command line requires it. */
 export const typedText = (word: string): string => (/^[!#-&(-[\]-~]+$/.test(word) ? word : quotedText(word));
 
-/** As redis-cli prints it. */
+/** Formats an answer as redis-cli prints it. */
 export function answerText(answer: Answer): string {
   if (typeof answer === 'number') return `(integer) ${answer}`;
   if (typeof answer === 'string' || isCut(answer)) return quotedText(answer);

@@ -1,6 +1,6 @@
-/** Where the axes of a chart have their marks. */
+/** The tick marks of chart axes. */
 
-/** The next of 1, 2, 4, 6, 8 or 10 times a power of ten: so the half of it is a round number, too. */
+/** Rounds up to 1, 2, 4, 6, 8 or 10 times a power of ten, so that half of the result is a round number, too. */
 export function topOf(highest: number): number {
   const power = 10 ** Math.floor(Math.log10(highest));
   return Number((([1, 2, 4, 6, 8].find((step) => step * power >= highest) ?? 10) * power).toPrecision(1));
@@ -8,13 +8,13 @@ export function topOf(highest: number): number {
 
 const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
 
-/** 0.5, 250, 40K */
+/** A tick label, such as 0.5, 250 or 40K. */
 export const markText = (value: number): string => compact.format(value);
 
 const TIME_STEPS_MS = [30_000, 60_000, 180_000];
 const TIME_MARKS_MAX = 5;
 
-/** Round times of day. */
+/** The ticks of a time axis, at round times of day. */
 export function timesIn(from: number, to: number): readonly number[] {
   const step = TIME_STEPS_MS.find((ms) => (to - from) / ms <= TIME_MARKS_MAX) ?? to - from;
   const first = Math.ceil(from / step);

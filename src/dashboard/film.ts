@@ -1,5 +1,5 @@
 /**
- * The last minutes of a cluster, to be watched again.
+ * The film: a recording of a cluster's last minutes, for replay.
  *
  *     scene change change … │ scene change … │ scene change …
  *     ◄────── a reel ─────► │                │ ◄─ the present ─
@@ -50,13 +50,15 @@ export class Film {
     } else if (this.#latest !== undefined) this.#change(moment, this.#latest);
   }
 
-  /** Nothing is known from the last moment on, until there are figures again. */
+  /** Marks the state as unknown from the last moment until the next sample. */
   interrupt(): void {
     if (this.#latest !== undefined && this.#samples.at(-1)?.condition !== 'unknown')
       this.#samples.push({ at: this.#heardAt, condition: 'unknown' });
   }
 
-  /** Takes a server's recording. What is older stays: a new leader has recorded nothing of the time before. */
+  /**
+   * Merges in a server's recording. Older moments are kept, since a new leader has no recording of the time before it.
+   */
   resume(moments: readonly Moment[]): void {
     const since = moments[0]?.at ?? Infinity;
     if (since > this.#heardAt) this.interrupt();
@@ -66,7 +68,7 @@ export class Film {
       .map(({ first, changes }) => ({ first, changes: changes.filter(isOlder) }));
     this.#windows = this.#windows.filter(isOlder);
     this.#samples = this.#samples.filter(isOlder);
-    // Each picture has the newest, and those of another cluster have other numbers.
+    // Events are dropped: each picture repeats the newest ones, and another cluster would number them differently.
     this.#events = [];
     for (const moment of moments) this.take(moment);
   }
@@ -81,7 +83,7 @@ export class Film {
     return this.#latest;
   }
 
-  /** When it begins. */
+  /** When the film begins. */
   get start(): number {
     return this.#reels[0]?.first.at ?? 0;
   }
@@ -97,7 +99,7 @@ export class Film {
     return this.#events.filter((event) => event.at <= at).reverse();
   }
 
-  /** One for each change. Each holds until the next one, and the last one until `to`. */
+  /** The samples in a time range, one per change. Each holds until the next one, and the last one until `to`. */
   samplesIn(from: number, to: number): readonly Sample[] {
     const before = this.#samples.findLast(({ at }) => at < from);
     const within = this.#samples.filter(({ at }) => at >= from && at <= to);
@@ -112,7 +114,7 @@ export class Film {
     return this.#windows.slice(Math.max(0, end - count), end);
   }
 
-  /** The state of the cluster over time: when each one began. */
+  /** The successive states of the cluster, each with its start time. */
   states(): readonly (Timed & { readonly state: string })[] {
     const moments = this.#reels.flatMap(({ first, changes }) => [first, ...changes]);
     const heads = moments.flatMap(({ at, head }) => (head === undefined ? [] : { at, head }));
@@ -155,7 +157,7 @@ export class Film {
     return new Map([...new Map([...before, ...changes])].filter(([, count]) => count !== NOT_EXPECTED));
   }
 
-  /** A picture repeats the newest events. */
+  /** Adds the events that are new. Each picture repeats the latest ones. */
   #note(events: readonly ClusterEvent[]): void {
     const last = this.#events.at(-1)?.number ?? 0;
     addAll(
@@ -166,7 +168,10 @@ export class Film {
   }
 }
 
-/** The head is the more exact in time, but knows nothing of a lost quorum, refused writes, or a gap in the film. */
+/**
+ * Combines both sources: `head` has more exact times, but only `condition` shows a lost quorum, refused writes, or a
+ * gap in the film.
+ */
 function stateOf(head: Head | undefined, condition: Condition | undefined): string {
   if (condition === 'unavailable' || condition === 'read-only' || condition === 'unknown') return condition;
   return head === undefined || head.isStarting ? 'starting' : head.state;

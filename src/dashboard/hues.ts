@@ -1,8 +1,8 @@
 /**
  * Which colour a slave has.
  *
- * Up to six slaves have a hue each, and these can be told apart with every kind of colour blindness. With more slaves a
- * hue would name nobody: then two greys part neighbours, and only the chosen slave has a hue.
+ * Up to six slaves have a hue each, and these can be told apart with every kind of colour blindness. With more slaves,
+ * hues would be ambiguous. Then neighbours alternate between two greys, and only the chosen slave has a hue.
  */
 import type { Scene } from './scene.ts';
 
@@ -11,7 +11,7 @@ export interface Theme {
   readonly greys: readonly string[];
   readonly ink: string;
   readonly faint: string;
-  /** What is missing. */
+  /** The colour of a missing owner or replica. */
   readonly hole: string;
   readonly danger: string;
   readonly warn: string;

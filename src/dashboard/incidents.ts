@@ -7,14 +7,14 @@
 import type { ClusterEvent, Shares } from '../common/message/admin.ts';
 
 export interface Incident {
-  /** The number of its first event. */
+  /** The number of the incident's first event. */
   readonly number: number;
-  /** When the first of the slaves was heard for the last time. */
+  /** When the first slave to die was last heard. */
   readonly since: number;
   readonly deaths: readonly Death[];
   /** When the last partition was given to another owner, and to whom. */
   readonly newOwners?: { readonly at: number; readonly shares: Shares };
-  /** When it was over, and whether there were enough slaves to replace all replicas. */
+  /** When the incident ended, and whether there were enough slaves to replace all replicas. */
   readonly end?: { readonly at: number; readonly hasAllReplicas: boolean };
 }
 
@@ -23,7 +23,7 @@ export interface Death {
   readonly why: string;
 }
 
-/** Newest first. `events` are, too. */
+/** Both `events` and the result are ordered newest first. */
 export function incidentsOf(events: readonly ClusterEvent[]): readonly Incident[] {
   const incidents: Incident[] = [];
   for (const event of events.toReversed()) {
@@ -37,7 +37,7 @@ export function incidentsOf(events: readonly ClusterEvent[]): readonly Incident[
   return incidents.reverse();
 }
 
-/** What an event makes of the incident that is open; undefined: nothing. */
+/** The open incident after this event. Undefined if the event changes nothing. */
 function after(open: Incident | undefined, event: ClusterEvent): Incident | undefined {
   const { kind, at, until = at, shares = {} } = event;
   if (kind === 'declared-dead') return withDeath(open, event);

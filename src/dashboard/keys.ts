@@ -6,7 +6,7 @@
  */
 import { addAll } from '../common/util/add-to.ts';
 
-/** Many characters at a time, because a function cannot take millions of arguments. */
+/** The characters converted per call, because a function cannot take millions of arguments. */
 const CHUNK = 8_192;
 
 /** The bytes of a text in UTF-8. */
@@ -41,7 +41,7 @@ export const escaped = (bytes: string): string =>
     (one) => ESCAPES[one] ?? `\\x${one.charCodeAt(0).toString(16).padStart(2, '0')}`,
   );
 
-/** The bytes that `escaped` was given; undefined if this is not such a text. */
+/** The inverse of `escaped`; undefined if the text is not validly escaped. */
 export function unescaped(text: string): string | undefined {
   if (!/^(?:[ -[\]-~]|\\(?:[\\nrt]|x[0-9a-f]{2}))*$/i.test(text)) return undefined;
   return text.replace(/\\(?:x(..)|(.))/g, (_, hex: string | undefined, letter = '') =>
@@ -53,7 +53,7 @@ const LETTERS: Readonly<Record<string, string>> = { '\\': '\\', n: '\n', r: '\r'
 
 export const shown = (bytes: string): string => textOf(bytes) ?? escaped(bytes);
 
-/** The pattern for SCAN. What has no `*`, `?` or `[` is the beginning of a key. */
+/** The pattern for SCAN. Input without `*`, `?` or `[` is taken as a key prefix. */
 export const patternOf = (typed: string): string => (isPattern(typed) ? typed : prefixPattern(typed));
 
 export const prefixPattern = (prefix: string): string => `${prefix.replace(/[\\*?[]/g, '\\$&')}*`;

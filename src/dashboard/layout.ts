@@ -22,7 +22,7 @@ export interface Sector {
 }
 
 export interface DrawnReplica {
-  /** Undefined: no slave is left to hold it. */
+  /** Undefined if no slave is left to hold the replica. */
   readonly slave: string | undefined;
   readonly state: 'there' | 'copying' | 'missing';
 }
@@ -74,7 +74,7 @@ export function layoutOf(scene: Scene): Layout {
   return { sectors, columns, streams: streamsOf(scene), depth };
 }
 
-/** While a member is dead, its column stays where it was: a death tears holes, and moves nothing. */
+/** The sort key of a column. It includes dead members, so that a death leaves holes and moves no column. */
 const orderOf = ({ members }: Row, copies: readonly DrawnReplica[]): string => {
   const shown = copies.flatMap(({ slave }) => slave ?? []);
   return members.length > shown.length + 1 ? members.slice(1).sort().join() : shown.join();

@@ -77,7 +77,7 @@ export const isDone = ({ phase, members, wanted, learner }: Row): boolean =>
   members[0] === wanted[0] &&
   wanted.every((slave) => members.includes(slave));
 
-/** How many partitions there are of each kind that people ask about. */
+/** The number of partitions in each state that the dashboard reports. */
 export interface Counts {
   readonly done: number;
   readonly unavailable: number;

@@ -9,7 +9,7 @@ export interface Slow {
   readonly at: number;
   readonly tookMs: number;
   readonly words: readonly string[];
-  /** Its address and its name. */
+  /** The client's address and name. */
   readonly client: readonly string[];
 }
 
@@ -25,13 +25,13 @@ export const slowLogIn = (answer: Answer): readonly Slow[] =>
     };
   });
 
-/** Binary arguments, such as those of BullMQ, are only counted. */
+/** A command in one line. Binary arguments, such as those of BullMQ, are shown only by their size. */
 export const briefOf = (words: readonly string[]): string =>
   words
     .map((word) => (readableOf(word) === undefined ? `(${bytesText(word.length)})` : typedText(word)))
     .join(' ');
 
-/** Their second word is the script. */
+/** The commands whose second word identifies a script or a function. */
 const SCRIPTS = /^(EVAL|EVALSHA|FCALL)(_RO)?$/;
 
 export interface SlowGroup {
@@ -42,7 +42,7 @@ export interface SlowGroup {
   readonly longestMs: number;
 }
 
-/** What took most time in all is first. */
+/** Groups the entries by command, with the largest total time first. */
 export function groupsOf(entries: readonly Slow[]): readonly SlowGroup[] {
   const groups = new Map<string, SlowGroup>();
   for (const { words, tookMs } of entries) {
@@ -72,12 +72,12 @@ const fieldsIn = (line: string, separator: string): Fields =>
 
 export interface ClientList {
   readonly clients: readonly Fields[];
-  /** There are more, but the reply was too long. */
+  /** The reply was truncated, so there are more clients. */
   readonly isCut: boolean;
 }
 
 export function clientsIn(answer: Answer): ClientList {
-  // What follows the last line's end is nothing, or half a line.
+  // The text after the last line break is empty, or a truncated line.
   const lines = wordOf(answer).split('\n').slice(0, -1);
   return { clients: lines.map((line) => fieldsIn(line, ' ')), isCut: isCut(scalarOf(answer)) };
 }

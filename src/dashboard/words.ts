@@ -12,11 +12,13 @@ export const amount = (count: number, one: string, many: string): string =>
 
 export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-/** A name at its beginning, such as a host's, keeps its letters. */
+/** Capitalizes a text and adds a full stop. A name at its beginning, such as a host's, keeps its case. */
 export const sentence = (text: string): string =>
   `${/^[a-z]+[,:]? /.test(text) ? capitalized(text) : text}${text.endsWith('.') ? '' : '.'}`;
 
-/** The id of a `piazza-server` may be made of its address, and then tells nothing beside it. */
+/**
+ * Whether an id was derived from the address, as that of a `piazza-server` may be, so that showing both is redundant.
+ */
 export const isNamedAfter = (id: string, address: string): boolean => id === address.replace(':', '-');
 
 export const serverText = ({ address, slave = 'gateway' }: ConsoleServer): string =>
@@ -31,7 +33,10 @@ const MEANING = {
 
 export type StateWord = 'starting' | Scene['head']['state'];
 
-/** The word in the middle of the ring. The server notices a moment later that its state has changed. */
+/**
+ * The word in the middle of the ring. It also uses the partition counts, because the server's own state lags a moment
+ * behind.
+ */
 export function stateWord(scene: Scene, { unavailable, readOnly, lost }: Counts): StateWord {
   const { head } = scene;
   if (head.isStarting) return 'starting';
@@ -70,7 +75,7 @@ export function lostWith({ rows, slaves }: Scene): readonly string[] {
 export const doneText = ({ settings }: Scene, { done }: Counts): string =>
   `${grouped(done)} of ${grouped(settings.partitions)} partitions done`;
 
-/** `leftMs`: how long it will take at the present pace, if that is known. */
+/** `leftMs` is how long healing will take at the present pace, if that is known. */
 export function paceText({ head }: Scene, leftMs: number | undefined): string {
   const { copiedBytes, bytesPerSecond } = head;
   return [

@@ -1,5 +1,5 @@
 /**
- * A change of a key, with what must still be true for it.
+ * An edit of a key, with its preconditions.
  *
  * Invariant: an edit writes nothing unless the server has what the user saw. Checks and writes run as one script, so nothing
  * comes between them, however busy the key is.
@@ -9,16 +9,16 @@ import { isCut, type Text } from '../answers.ts';
 
 export interface Check {
   readonly command: Command;
-  /** The reply that `command` must give, alone or in a list of one. Undefined: nil. */
+  /** The reply that `command` must give, alone or in a list of one. Undefined stands for nil. */
   readonly is: Text | undefined;
-  /** What the user is told otherwise. */
+  /** The message for the user if the check fails. */
   readonly otherwise: string;
 }
 
 export interface Edit {
   readonly checks: readonly Check[];
   readonly writes: readonly Command[];
-  /** It names an element by its index, so it is only safe as a script. */
+  /** The edit addresses an element by its index, so it is only safe as a script. */
   readonly isByIndex?: true;
 }
 
@@ -31,8 +31,8 @@ export const unchanged = (command: Command, is: Text | undefined): Check => ({
 });
 
 /**
- * The element at this place, its equal neighbours, and the first other one on each side. All are checked, because an equal
- * element may have moved to its index.
+ * The element at `at`, its run of equal neighbours, and the first different element on each side. All are checked,
+ * because an equal element may have moved to its index.
  */
 export function withNeighbours<One>(
   all: readonly One[],
@@ -45,7 +45,10 @@ export function withNeighbours<One>(
   return all.slice(Math.max(0, before), after === -1 ? undefined : after + 1);
 }
 
-/** ARGV has for each step what it expects, the number of its words, and these. Returns the number of the check that failed, or 0. */
+/**
+ * For each step, ARGV has the expected reply, the number of words, and the words. Returns the number of the failed
+ * check, or 0.
+ */
 const SCRIPT = `local at, step = 1, 1
 while ARGV[at] do
   local expected, count = ARGV[at], tonumber(ARGV[at + 1])
@@ -73,7 +76,7 @@ export function scriptOf(key: string, { checks, writes }: Edit): Command {
   ];
 }
 
-/** Equal strings have equal marks, if they were cut alike. */
+/** A comparable form of a value. Equal strings have equal marks if they were truncated at the same length. */
 export function markOf(text: Text | undefined): string {
   if (text === undefined) return '-';
   return isCut(text) ? `#${text.sha1}` : `=${text}`;

@@ -5,24 +5,24 @@ import type { Edit } from './edit.ts';
 
 export const PAGE_ROWS = 50;
 
-/** As HPEXPIRETIME says it. */
+/** The reply of HPEXPIRETIME for a field that never expires. */
 export const NO_EXPIRY = -1;
 
 export interface Row {
   /** An index, a rank or the id of an entry. */
   readonly id?: string;
   readonly cells: readonly Text[];
-  /** In milliseconds since 1970, or `NO_EXPIRY`. Left out if that is not known, or its type has no such times. */
+  /** In milliseconds since 1970, or `NO_EXPIRY`. Omitted if unknown, or if elements of this type cannot expire. */
   readonly expiresAt?: number | undefined;
 }
 
 export interface Page<Found = Row> {
   readonly rows: readonly Found[];
-  /** Where the next page begins; undefined: this is the last one. */
+  /** Where the next page begins; undefined on the last page. */
   readonly next: string | undefined;
 }
 
-/** One way through a collection. A position is an index, a cursor or an id. */
+/** A way to page through a collection. A position is an index, a cursor or an id. */
 export interface Reader {
   readonly first: string;
   /** `indexed`: positions are numbers from 0. `sparse`: most elements are passed over, so a page takes many commands. */
@@ -35,7 +35,7 @@ export interface Reader {
 export interface Chosen {
   readonly row: Row;
   readonly rows: readonly Row[];
-  /** Of the whole collection. */
+  /** The number of elements in the whole collection. */
   readonly size: number;
 }
 
@@ -46,12 +46,12 @@ export interface Kind {
   /** The heading of `Row.id`. */
   readonly id?: string;
   readonly columns: readonly string[];
-  /** An element has its two columns any number of times. */
+  /** An element is any number of field-value pairs, as in a stream. */
   readonly hasPairs?: true;
   /** What can be typed to find elements. */
   readonly searchHint: string;
   reader(key: string, search: string, size: number): Reader;
-  /** Asks when the elements with these names expire. Left out if they cannot. */
+  /** The command that asks when the named elements expire. Omitted if elements cannot expire. */
   expiries?(key: string, names: readonly string[]): Command;
   /** `place`: one of `places`. */
   add(key: string, cells: readonly string[], place: string | undefined): Edit;
@@ -72,7 +72,7 @@ export const ENDS = ['at the tail', HEAD];
 
 export const INDEX_HINT = 'Go to index; -1 is the last';
 
-/** Throws what to tell the user if something else was typed. */
+/** Parses a typed index. Throws a message for the user if it is not a whole number. */
 export function indexIn(search: string, size: number): number {
   if (!/^(-?\d{1,15})?$/.test(search)) throw new Error('An index is a whole number.');
   const index = Number(search);

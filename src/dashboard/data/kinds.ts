@@ -18,7 +18,7 @@ import { stream } from './stream.ts';
 
 export const SCORE = 'Score';
 
-/** A cell for people. Redis writes the score 0.1 as 0.10000000000000001, which is the same number. */
+/** Formats a cell for display. Redis writes the score 0.1 as 0.10000000000000001, which is the same number. */
 export function cellOf(column: string | undefined, cell: Text): Text {
   const score = column === SCORE && !isCut(cell) ? Number(cell) : NaN;
   return Number.isNaN(score) ? cell : `${score}`;
@@ -149,7 +149,7 @@ const list: Kind & Required<Pick<Kind, 'change'>> = {
   },
 };
 
-/** By what TYPE says. */
+/** The collection types, by the name that TYPE returns. */
 export const KINDS: ReadonlyMap<string, Kind> = new Map(Object.entries({ hash, list, set, zset, stream }));
 
 function unmoved(key: string, { row, rows }: Chosen): readonly Check[] {
@@ -171,7 +171,7 @@ const absent = (command: Command, unit: string): Check => ({
   otherwise: `There is such a ${unit} already. Nothing was written.`,
 });
 
-/** The new one is written first: if that is refused, nothing is lost. */
+/** The new element is written first, so that nothing is lost if that write is refused. */
 const renaming = (adding: Edit, removal: Edit): Edit => ({
   checks: [...removal.checks, ...adding.checks],
   writes: [...adding.writes, ...removal.writes],

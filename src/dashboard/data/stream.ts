@@ -28,11 +28,11 @@ export const stream: Kind = {
   remove: (key, { row }) => ({ checks: [], writes: [['XDEL', key, row.id ?? '']] }),
 };
 
-/** The time in an id that the server has made. Undefined for other ids, such as 1-0: they would all be of 1970. */
+/** The timestamp in a server-generated id. Undefined for other ids, such as 1-0, which would show as dates in 1970. */
 export const timeInId = (id: string): number | undefined =>
   /^\d{13}-\d+$/.test(id) ? Number.parseInt(id) : undefined;
 
-/** A group or a consumer, by the names of XINFO. Nil, such as a lag that is not known, is undefined. */
+/** The XINFO fields of a group or a consumer. Nil, such as an unknown lag, becomes undefined. */
 export type Info = ReadonlyMap<string, Text | undefined>;
 
 export const infosOf = (answer: Answer): readonly Info[] =>

@@ -1,8 +1,8 @@
 /**
  * A value as it is edited: as text, as JSON with line breaks, or with escapes if it is no text.
  *
- * Whatever was not changed is written back to the byte. So JSON gets line breaks only if taking them out again gives the
- * same bytes.
+ * Whatever was not changed is written back byte for byte. So JSON gets line breaks only if taking them out again gives
+ * the same bytes.
  */
 import { isCut, readableOf, startOf, type Text } from '../answers.ts';
 import { bytesOf, escaped, unescaped } from '../keys.ts';

@@ -1,4 +1,4 @@
-/** Hooks for what a page has to wait for. */
+/** Hooks for asynchronous requests and actions. */
 import { useEffect, useState } from 'preact/hooks';
 
 import { messageOf } from '../../common/util/thrown.ts';
@@ -28,7 +28,7 @@ export function useAsked<Value>(ask: () => Promise<Value>, inputs: readonly unkn
 }
 
 export interface Action {
-  /** Does nothing while another one runs, so that a double click writes once. */
+  /** Does nothing while another action runs, so that a double click writes once. */
   readonly start: (action: () => Promise<void>) => void;
   readonly isRunning: boolean;
   readonly error: string | undefined;

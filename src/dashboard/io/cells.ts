@@ -1,7 +1,8 @@
 /**
- * Paints a ring of very many slaves: each slave is one cell, and what is not as it should be is a part of that cell.
+ * Paints a ring of very many slaves: each slave is one cell, and its troubled partitions are a coloured part of that
+ * cell.
  *
- * The part is as large as the share of the partitions, but never too thin to be seen.
+ * The part's size is proportional to their number, but never too thin to be seen.
  */
 import type { Column, Sector } from '../layout.ts';
 import { isOpen } from '../scene.ts';

@@ -1,6 +1,6 @@
 /** Times for people, in their time zone. */
 
-/** As the server's log writes it. */
+/** The time in 24-hour form, as in the server's log. */
 export const timeOfDay = (at: number): string => new Date(at).toLocaleTimeString('en-GB');
 
 const withDate = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });

@@ -1,4 +1,4 @@
-/** What the page knows of the present, and what follows from it. */
+/** The cluster's current status, and the diagnosis that is derived from it. */
 import { useMemo, useRef } from 'preact/hooks';
 
 import { diagnose, type Diagnosis } from '../../status/diagnosis/diagnosis.ts';
@@ -11,7 +11,7 @@ import { useStatus } from './status.ts';
 export interface Present {
   /** Undefined while the server does not answer. */
   readonly status: Status | undefined;
-  /** Perhaps an old one: good for names, but not for states or figures. */
+  /** The last status received, which may be stale: good for names, but not for states or figures. */
   readonly lastStatus: Status | undefined;
   readonly diagnosis: Diagnosis;
 }

@@ -7,13 +7,13 @@ export interface Drawing {
   readonly scene: Scene;
   readonly layout: Layout;
   readonly theme: Theme;
-  /** In CSS pixels. */
+  /** The side length of the canvas, in CSS pixels. */
   readonly size: number;
-  /** Pixels of the screen for each of these. */
+  /** Device pixels per CSS pixel. */
   readonly scale: number;
   /** The slave that is pointed at; the others are dimmed. */
   readonly chosen: string | undefined;
-  /** The partition that has a frame. */
+  /** The partition that is outlined. */
   readonly framed: number | undefined;
   readonly isStill: boolean;
 }
@@ -35,7 +35,7 @@ export function bandsOf({ size, layout }: Pick<Drawing, 'size' | 'layout'>): Ban
 export const innerRadius = ({ outer, thick, copy, gap }: Bands, depth: number): number =>
   outer - thick - (copy + gap) * depth;
 
-/** How the slave's colour shows when another slave is chosen. */
+/** The opacity of a slave's colour, which is dimmed while another slave is chosen. */
 export const shadeOf = ({ chosen, scene, theme }: Drawing, slave: string | undefined): number =>
   chosen === undefined || chosen === slave ? 1 : hasHues(scene, theme) ? 0.16 : 0.35;
 

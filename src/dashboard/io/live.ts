@@ -8,11 +8,16 @@ import type { Moment } from '../../status/picture.ts';
 import { Film } from '../film.ts';
 import { sentence } from '../words.ts';
 
-/** Something comes at least once in each heartbeat window. */
+/**
+ * The minimum silence after which the stream counts as broken. The server sends at least once in each heartbeat window.
+ */
 const SILENT_MS = 3_000;
 const SILENT_TIMEOUTS = 3;
 const RETRY_MS = 1_000;
-/** A recording has megabytes, and the link may be slow. No other attempt begins meanwhile. */
+/**
+ * The timeout for loading the recording, which has megabytes. The link may be slow, and no other attempt begins
+ * meanwhile.
+ */
 const RECORDING_MS_MAX = 30_000;
 const FRAME_MS = 16;
 
@@ -20,12 +25,12 @@ const UNREACHABLE = 'The server of this page does not answer.';
 
 export class Live {
   readonly film = new Film();
-  /** By how much the clock of the server is ahead of this one's. */
+  /** How far the server's clock is ahead of the browser's. */
   #aheadMs = 0;
-  /** Why nothing is heard of the cluster; undefined: it is heard. */
+  /** Why no updates arrive; undefined while they do. */
   trouble: string | undefined;
   #stream: EventSource | undefined;
-  /** Of the recording, while it is on its way. */
+  /** Aborts the request for the recording. Set while that is loading. */
   #loading: AbortController | undefined;
   #heardAt = performance.now();
   #isTold = false;
@@ -45,7 +50,7 @@ export class Live {
     return Date.now() + this.#aheadMs;
   }
 
-  /** Calls back soon after changes, once for several that come together. Returns how to end this. */
+  /** Calls back soon after changes, once for several that come together. Returns a function that unsubscribes. */
   listen(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -108,7 +113,7 @@ export class Live {
   }
 }
 
-/** A string says why there is none. */
+/** Fetches the recording, or returns an error message. */
 async function recordingOf(signal: AbortSignal): Promise<readonly Moment[] | string> {
   try {
     const response = await fetch('recording', { signal });

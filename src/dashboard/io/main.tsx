@@ -1,4 +1,4 @@
-/** The door of the dashboard's page. */
+/** The entry point of the dashboard's page. */
 import { render } from 'preact';
 
 import { App } from '../parts/app.tsx';

@@ -1,8 +1,8 @@
-/** Renders a component again whenever there is news from what it shows. */
+/** Renders a component again whenever its data source changes. */
 import { useEffect, useState } from 'preact/hooks';
 
 export interface NewsSource {
-  /** Returns how to end this. */
+  /** Returns a function that unsubscribes. */
   listen(listener: () => void): () => void;
 }
 

@@ -25,11 +25,14 @@ const WALK_MS = 170;
 interface Walker {
   angle: number;
   width: number;
-  /** How far it has stepped out of the ring, 0 to 1. */
+  /** How far the moving column is lifted out of the ring, 0 to 1. */
   lift: number;
 }
 
-/** Neighbours that look the same and stand still, so that thousands cost no more than some dozen. */
+/**
+ * Neighbouring columns that look the same and stand still. They are painted as one, so thousands cost no more than a
+ * few dozen.
+ */
 interface Run {
   readonly column: Column;
   readonly look: string;
@@ -123,7 +126,7 @@ interface PainterDeps {
   readonly drawing: Drawing;
   readonly bands: Bands;
   readonly isFine: boolean;
-  /** 0 to 1: what is being copied pulses. */
+  /** The brightness, 0 to 1, of the pulsing replicas that are being copied. */
   readonly pulse: number;
 }
 
@@ -138,7 +141,10 @@ function paintRun(pen: Pen, { column, from, to, lift }: Run, deps: PainterDeps):
   }
 }
 
-/** Full: it is open. Half: it answers reads. Only an edge: nobody answers. Red: no slave has all of its data. */
+/**
+ * The owner's band is full if the partition is open, half if it is read-only, an edge if it is unavailable, and red if
+ * it is lost.
+ */
 function paintOwner(
   pen: Pen,
   { owner, phase }: Column,
@@ -154,7 +160,7 @@ function paintOwner(
   pen.fill({ ...arc, height }, isDead ? theme.danger : tintOf(drawing, owner), shade);
 }
 
-/** Among greys or thousands of columns a hole is easily overlooked, so there it has the colour of a warning. */
+/** A missing replica is easily overlooked among greys or thousands of columns, so there it gets the warning colour. */
 function paintReplica(
   pen: Pen,
   { slave, state }: DrawnReplica,

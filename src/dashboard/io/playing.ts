@@ -24,7 +24,7 @@ export interface Playing {
   readonly backToLive: () => void;
 }
 
-/** In a short span one can stop at the right tenth of a second. In the long one lies everything that is kept. */
+/** The spans of the timeline. The short one is precise to a tenth of a second; the long one covers the whole film. */
 export const SPANS = { short: 2 * 60_000, long: FILM_MS };
 
 const FRAME_MS = 50;
@@ -63,7 +63,7 @@ export function usePlaying(live: Live): Playing {
 }
 
 function next(past: Past, live: Live): Past | undefined {
-  // It may have been held since the timer was set.
+  // The replay may have been paused since the timer was set.
   if (!past.isPlaying) return past;
   const { at } = past;
   const step = isTroubled(live.film.sceneAt(at)) ? FRAME_MS * SLOWED : FRAME_MS;

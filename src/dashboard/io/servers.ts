@@ -1,4 +1,4 @@
-/** Asks the servers that clients connect to. */
+/** Sends a command to every server that accepts clients, and collects the answers. */
 import { useEffect, useState } from 'preact/hooks';
 
 import type { Answer, Command, ConsoleServer } from '../../common/message/console.ts';
@@ -10,10 +10,10 @@ import { fetchJson, POST, runOne } from './commands.ts';
 export const findServers = (): Promise<readonly ConsoleServer[]> => fetchJson('servers', POST);
 
 export interface Answers {
-  /** Of those that have answered so far. A silent one holds up no other. */
+  /** The answers so far. A silent server holds up no other. */
   readonly answers: readonly { readonly server: ConsoleServer; readonly answer: Answer }[];
   readonly failures: readonly string[];
-  /** How many are asked. Undefined until one has answered or failed. */
+  /** How many servers were asked. Undefined until one has answered or failed. */
   readonly asked: number | undefined;
   readonly reload: () => void;
 }

@@ -10,8 +10,8 @@ const MS_PER_SLAVE = 50;
 const ANSWER_MS_MAX = 5_000;
 
 /**
- * Undefined at first, and while the server does not answer: old figures would pass for present ones. It is asked for at once when
- * one of `news` changes.
+ * Polls the status, and fetches it at once when an element of `news` changes. Undefined at first, and while the server
+ * does not answer, since old figures would pass for current ones.
  */
 export function useStatus(news: readonly unknown[]): Status | undefined {
   const [status, set] = useState<Status>();
@@ -20,7 +20,7 @@ export function useStatus(news: readonly unknown[]): Status | undefined {
     let isWanted = true;
     const look = async (): Promise<void> => {
       const signal = AbortSignal.timeout(ANSWER_MS_MAX);
-      // The live picture says why it has failed.
+      // Errors are ignored here, because the live stream already shows why the server fails.
       const next = document.hidden
         ? undefined
         : await fetchJson<Status>('status', { signal }).catch(() => undefined);

@@ -10,7 +10,7 @@ import type { Pen } from './pen.ts';
 const STREAMS_MAX = 12;
 const POINTS = 32;
 
-/** Returns whether there are any. */
+/** Returns whether any stream was painted. */
 export function paintStreams(pen: Pen, drawing: Drawing, now: number): boolean {
   const { layout, chosen, isStill, size } = drawing;
   const { streams } = layout;

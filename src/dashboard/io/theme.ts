@@ -1,10 +1,10 @@
-/** Reads the colours of the style sheet, so that the canvas has the same. */
+/** Reads the colours of the style sheet, so that the canvas can use them. */
 import { options } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 
 import type { Theme } from '../hues.ts';
 
-/** Light and dark are chosen by the system, until somebody chooses here. */
+/** The `localStorage` key of the user's choice of light or dark. Without a choice, the system decides. */
 const KEY = 'piazza-colours';
 
 export type Scheme = 'light' | 'dark';
@@ -20,7 +20,7 @@ export function choose(scheme: Scheme): void {
   withStorage((storage) => storage.setItem(KEY, scheme));
 }
 
-/** A browser that keeps nothing throws when it is asked. Then the choice holds for this page only. */
+/** A browser with storage disabled throws on access. The choice then holds for this page only. */
 function withStorage<Value>(use: (storage: Storage) => Value): Value | undefined {
   try {
     return use(localStorage);
@@ -38,7 +38,7 @@ export function prepare(): void {
 }
 
 function themeNow(): Theme {
-  // A property of its own would be read as it was written, not as the colour that it stands for.
+  // A CSS custom property would be read back as its source text, so a probe element resolves it to a colour.
   const probe = root.appendChild(document.createElement('i'));
   const colour = (name: string): string => {
     probe.style.color = `var(--${name})`;

@@ -3,14 +3,14 @@
  *
  *     lab#seed=7&replication=chain&slaves=5&do=crash.2@5000,write.0@5400&at=5600
  *
- * With `faults`, everything happens that the seed draws, and `find` looks for the moment at which it breaks.
+ * `faults` turns on the seed's random faults, and `find` searches for the moment at which the run breaks.
  */
 import type { Deed, Setup } from './messages.ts';
 
 export interface Run {
   readonly setup: Setup;
   readonly deeds: readonly Deed[];
-  /** The time to show; undefined: the usual one. */
+  /** The time to show, or undefined for the default. */
   readonly at: number | undefined;
   readonly isSearch: boolean;
   /** The build of the simulation for which the link was made. */
@@ -38,14 +38,14 @@ export function runOf(hash: string): Run {
   return { setup, deeds, at: number('at'), isSearch: words.has('find'), build: text('build') };
 }
 
-/** A quiet cluster, for everybody who does not ask for another one. */
+/** The default setup: a cluster without faults. */
 export const USUAL = { hasFaults: false, replication: 'successor', slaves: 5, copies: 3 };
 
-/** What the simulation can show, and the user can look at. */
+/** The largest cluster that the laboratory can simulate and show legibly. */
 export const SLAVES_MAX = 7;
 export const REPLICAS_MAX = 5;
 
-/** The nearest setup that makes sense. */
+/** Clamps the numbers of slaves and replicas to their limits. */
 export function sane(setup: Setup): Setup {
   const within = (count: number | undefined, most: number): number | undefined =>
     count === undefined ? undefined : Math.min(most, Math.max(1, Math.round(count)));

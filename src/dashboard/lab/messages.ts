@@ -11,11 +11,11 @@ import type { Moment } from '../../status/picture.ts';
 
 export interface Setup {
   readonly seed: number;
-  /** Whether everything happens that this seed draws: faults, clients, bad weather. */
+  /** Whether the seed also generates faults, clients and adverse conditions. */
   readonly hasFaults: boolean;
-  /** Whatever is left out is drawn from the seed, too. */
+  /** This and the following options are drawn from the seed if they are omitted. */
   readonly replication?: string | undefined;
-  /** Coordination servers. The page shows the one that leads. */
+  /** The number of coordination servers. The page shows the leader. */
   readonly servers?: number | undefined;
   readonly slaves?: number | undefined;
   readonly copies?: number | undefined;
@@ -27,7 +27,7 @@ export interface Setup {
 /** Something that the user does to the cluster at a certain time. */
 export interface Deed {
   readonly at: number;
-  /** A kind of fault, or `start`: a slave that was killed; or `write` or `read`: of a key, which is traced. */
+  /** A kind of fault; `start`, which restarts a killed slave; or `write` or `read`, which runs a traced command. */
   readonly kind: string;
   /** The number of a slave. For `write` and `read`, 0 is the owner of the key. */
   readonly slave: number;
@@ -36,22 +36,25 @@ export interface Deed {
 export type Question =
   | { readonly kind: 'open'; readonly setup: Setup; readonly deeds: readonly Deed[] }
   | { readonly kind: 'do'; readonly deed: Deed }
-  /** Runs until then, or until the traced command is answered. It may stop earlier, to remain responsive. */
+  /** Runs until `to`, or until the traced command is answered. The worker may stop earlier, to remain responsive. */
   | { readonly kind: 'run'; readonly to: number; readonly untilAnswered?: boolean }
-  /** Runs a seed from beginning to end, and tells only its story. */
+  /** Runs a seed from beginning to end, and returns only its `story`. */
   | { readonly kind: 'story'; readonly seed: number };
 
 export interface Told {
-  /** The time that it has reached. */
+  /** The time that the simulation has reached. */
   readonly at: number;
   /** What the coordination server knows, as the dashboard is told. */
   readonly moments: readonly Moment[];
-  /** What is true, whether anybody knows it yet or not: by name, `up`, `down`, `paused` or `cut off`. */
+  /**
+   * The real state of each server by name, whether the cluster has noticed it or not: `up`, `down`, `paused` or `cut
+   * off`.
+   */
   readonly truth: Readonly<Record<string, string>>;
   /** What was done to the cluster since the last answer, by the user or by the seed. */
   readonly faults: readonly Fault[];
   readonly trail?: Trail | undefined;
-  /** An invariant does not hold, or clients saw what cannot be. The run ends there. */
+  /** Set if an invariant was violated, or clients saw an impossible result. The run ends there. */
   readonly broken?: { readonly at: number; readonly why: string } | undefined;
   /** The whole run of this seed is over. */
   readonly isOver: boolean;
@@ -63,7 +66,7 @@ export interface Fault {
   readonly text: string;
 }
 
-/** The way of one command: every message and every disk until it was answered. */
+/** The trace of one command: every message and every disk write until it was answered. */
 export interface Trail {
   readonly command: string;
   readonly replication: string;
@@ -73,7 +76,7 @@ export interface Trail {
   readonly lanes: readonly string[];
   readonly steps: readonly Step[];
   readonly disks: readonly { readonly at: number; readonly slave: string }[];
-  /** Undefined until it is there. */
+  /** Undefined until the command is answered. */
   readonly answer: { readonly at: number; readonly text: string } | undefined;
 }
 
@@ -82,7 +85,7 @@ export interface Step {
   readonly from: string;
   readonly to: string;
   readonly kind: string;
-  /** Undefined if it has not arrived. */
+  /** When the message arrived; undefined if it has not. */
   readonly arrived: number | undefined;
 }
 

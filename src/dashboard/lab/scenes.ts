@@ -5,9 +5,9 @@ export interface Step {
   readonly text: string;
   /** Begins with a new cluster. */
   readonly setup?: Setup;
-  /** What is done then. For `write` and `read` without a slave, the owner of the key is asked. */
+  /** The step's actions. For `write` and `read` without a slave, the owner of the key is asked. */
   readonly acts?: readonly { readonly kind: string; readonly slave?: number }[];
-  /** Plays so many simulated milliseconds, at this speed. */
+  /** Plays `ms` of simulated time, at this speed. */
   readonly play?: { readonly ms: number; readonly speed: number };
 }
 

@@ -82,14 +82,14 @@ interface Step {
   readonly from: number;
   readonly to: number;
   readonly y: string;
-  /** Nothing is known of the time before it, so no line leads there. */
+  /** There is no value just before this step, so no line leads to it. */
   readonly isFirst: boolean;
 }
 
-/** A time that is nearer to an edge than this, in percent, would be cut off. */
+/** A time label that is nearer to an edge than this, in percent, would be cut off. */
 const EDGE = 6;
 
-/** The plot is 100 by 100, and is stretched. Its marks are not in it, so that they keep their shape. */
+/** The SVG is 100 by 100, and is stretched. The axis labels are outside it, so that they are not distorted. */
 export function Chart({ samples, from, to, label, least, series, children }: ChartProps) {
   const top = topOf(
     Math.max(least, ...series.flatMap(({ valueOf }) => samples.map((one) => valueOf(one) ?? 0))),

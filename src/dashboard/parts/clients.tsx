@@ -37,7 +37,7 @@ const cellsOf = (client: Fields): readonly string[] =>
     return value === '' ? '–' : textOf(value);
   });
 
-/** `isOneList`: each server lists the clients of all, as the machines of one Redis do. */
+/** With `isOneList`, each server lists the clients of all servers, as in a cluster that acts as one Redis. */
 export function Clients({ isOneList }: { readonly isOneList: boolean }) {
   const [order, setOrder] = useState<string>('age');
   const [filter, setFilter] = useState('');

@@ -12,7 +12,7 @@ import type { Scene } from '../scene.ts';
 import { serverText } from '../words.ts';
 import { Form, Refusal } from './widgets.tsx';
 
-/** What is kept and shown. */
+/** The most lines of history, and the length at which strings in replies are truncated. */
 const LINES_MAX = 100;
 const STRING_BYTES_MAX = 2 * 1024;
 
@@ -30,11 +30,11 @@ interface Line {
 
 interface CommandLineProps {
   readonly scene: Scene;
-  /** It stays while other pages are shown, and keeps its lines. */
+  /** The component stays mounted while other pages are shown, so that it keeps its lines. */
   readonly isShown: boolean;
   readonly database: number;
   readonly onSelect: (database: number) => void;
-  /** The choice of the database. */
+  /** The database selector. */
   readonly children: preact.ComponentChildren;
 }
 
@@ -55,7 +55,7 @@ export function CommandLine({ scene, isShown, database, onSelect, children }: Co
       word !== undefined && Number(word) < (scene.settings.databases ?? 1) ? Number(word) : undefined;
     if (selected !== undefined) onSelect(selected);
     setLines((before) => [...before, line].slice(-LINES_MAX));
-    // In the order in which they were typed.
+    // Commands run in the order in which they were typed.
     queue.last = queue.last.then(async () => {
       const outcome = word === undefined ? await outcomeOf(typed, { database, server }) : selection(selected);
       setLines((before) => before.map((one) => (one === line ? { ...line, outcome } : one)));
@@ -87,7 +87,7 @@ export function CommandLine({ scene, isShown, database, onSelect, children }: Co
   );
 }
 
-/** A gateway; or with `piazza-server`, where every machine takes every command, the master. */
+/** The default server: a gateway, or the master with `piazza-server`, where every machine takes every command. */
 const usualOf = (servers: readonly ConsoleServer[], { rows }: Scene): ConsoleServer | undefined =>
   servers.find(({ slave }) => slave === undefined) ??
   servers.find(({ slave }) => slave === rows[0]?.members[0]) ??
@@ -99,7 +99,7 @@ const selection = (database: number | undefined): Outcome =>
     : { text: 'OK', isError: false };
 
 async function outcomeOf(typed: string, options: Options): Promise<Outcome> {
-  // These answer with lines for people, which redis-cli prints as they are, too.
+  // These commands return readable text, which is printed unquoted, as in redis-cli.
   const isText = /^(info|client\s+(list|info)|cluster\s+(info|nodes)|piazza\s+status)\b/i.test(typed);
   const [answer = []] = await run([bytesOf(typed)], {
     ...options,

@@ -30,7 +30,7 @@ const LINES = 60;
 /** A replay begins a little before the death. */
 const LEAD_MS = 1_000;
 
-/** Nothing if no slave has died while the film was taken. */
+/** Renders nothing if no slave has died since the film began. */
 export function Incidents({
   events,
   scene,
@@ -125,7 +125,7 @@ function endText(end: Incident['end']): string {
   return end.hasAllReplicas ? 'All replicas restored' : 'Too few are left for all replicas';
 }
 
-/** `after`: how long it took; undefined while it goes on. */
+/** `after` is the time from the incident's start to the end of this step; undefined while the step goes on. */
 function Step({
   after,
   children,

@@ -5,7 +5,7 @@ import { amount, sentence } from '../words.ts';
 
 interface BannerProps {
   readonly diagnosis: Diagnosis;
-  /** A warning may stand for weeks, so only the overview has it. */
+  /** Whether mere warnings are shown. They may last for weeks, so only the overview shows them. */
   readonly hasWarnings: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** The head of every page: the name, whatever the page puts beside it, the other pages, and the colours. */
+/** The header of every page: the title, the page's own controls, the navigation, and the light/dark switch. */
 import { useState } from 'preact/hooks';
 
 import { choose, schemeNow } from '../io/theme.ts';

@@ -1,8 +1,8 @@
 /**
  * The heartbeats of one slave as bars, one for each window, as high as the number of heartbeats that arrived in it.
  *
- * This draws the rule itself: a window without a heartbeat, in red, is a death. All bars of a colour are one path,
- * because there may be hundreds of slaves.
+ * This shows the failure detector's rule: a window without a heartbeat, in red, means that the slave is dead. All bars
+ * of a colour are one SVG path, because there may be hundreds of slaves.
  */
 import type { Film } from '../film.ts';
 
@@ -10,7 +10,7 @@ export const WINDOWS = 34;
 const STEP = 4;
 const WIDTH = 2.4;
 const HEIGHT = 16;
-/** One heartbeat is at least so high, and none is a thin line. */
+/** The minimum height of a bar, and the height of the thin line for a window in which no heartbeat was expected. */
 const LEAST = 3;
 const NONE = 1.5;
 

@@ -1,4 +1,4 @@
-/** The place of a page whose code is loaded only now, so that the dashboard opens fast. */
+/** The container of a page whose code is loaded on demand, so that the dashboard opens fast. */
 import { useEffect, useRef } from 'preact/hooks';
 
 import { useAsked } from '../io/asking.ts';

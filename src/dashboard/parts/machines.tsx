@@ -185,7 +185,7 @@ interface GaugeProps {
   readonly children: preact.ComponentChildren;
 }
 
-/** From this share on, it has the colour of a warning. */
+/** The fill level from which a gauge has the warning colour. */
 const NEARLY_FULL = 0.9;
 
 const Gauge = ({ used, total, children }: GaugeProps) => (

@@ -15,7 +15,7 @@ import {
 interface MiddleProps {
   readonly scene: Scene;
   readonly leftMs: number | undefined;
-  /** Of the present. The past and the laboratory have only their scenes. */
+  /** The current diagnosis. Replays and the laboratory have none, and use only the scene. */
   readonly headline?: Headline | undefined;
 }
 

@@ -10,7 +10,7 @@ import { grouped } from '../words.ts';
 export interface Order {
   readonly kind: 'drain' | 'forget';
   readonly slave: string;
-  /** As the page shows it. */
+  /** The slave's name as the page shows it. */
   readonly name: string;
 }
 

@@ -67,7 +67,10 @@ export function Overview({ scene, film, theme, playing, found, present }: Overvi
   );
 }
 
-/** Of the past there is no status, only the film. `isKnown`: whether the scene is what a leader has seen. */
+/**
+ * The status and headline for the time shown. The past has no status, only the film. `isKnown` says whether a leader
+ * has seen the scene.
+ */
 function shownAt({ isLive, at }: Playing, { status, diagnosis }: Present, film: Film) {
   if (isLive) return { status, headline: diagnosis.headline, isKnown: status !== undefined && isLed(status) };
   const sample = film.samplesIn(at, at).at(-1);

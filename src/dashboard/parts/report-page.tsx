@@ -52,7 +52,7 @@ export const Table = ({ label, headings, children }: TableProps) => (
   </div>
 );
 
-/** Gives what is typed in lower case. */
+/** A filter field, which passes its text on in lower case. */
 export const Filter = ({ onChange }: { readonly onChange: (text: string) => void }) => (
   <input
     type="search"

@@ -20,7 +20,7 @@ export interface RingProps {
   readonly theme: Theme;
   /** How long healing will take at the present pace, if that is known. */
   readonly leftMs?: number | undefined;
-  /** Left out where the present is not shown. */
+  /** The current diagnosis. Omitted in replays and in the laboratory. */
   readonly headline?: Headline | undefined;
   readonly chosen: string | undefined;
   readonly onChoose: (slave: string | undefined) => void;

@@ -25,11 +25,11 @@ export interface SlavesProps {
   /** The slave whose details are shown. */
   readonly opened: string | undefined;
   readonly onOpen: (slave: string) => void;
-  /** Orders can only be given in the present. */
+  /** Whether the present is shown. Slaves cannot be drained or forgotten during a replay. */
   readonly isLive: boolean;
   /** Whether the scene is what a leader sees. */
   readonly isKnown: boolean;
-  /** For one Redis: each is named by its address. */
+  /** Whether the cluster acts as one Redis. Slaves are then listed as machines, by address. */
   readonly areMachines: boolean;
 }
 

@@ -9,7 +9,7 @@ import { briefOf, groupsOf, type Slow, slowLogIn } from '../server-reports.ts';
 import { amount, grouped, serverText } from '../words.ts';
 import { Filter, ReportPage, Table } from './report-page.tsx';
 
-/** All that a server keeps. */
+/** The number of entries to ask for: all that a server keeps. */
 const ENTRIES = '128';
 const SHOWN = 200;
 
@@ -25,7 +25,10 @@ const msText = (ms: number): string => `${grouped(Math.round(ms))} ms`;
 const textOf = ({ words, client, server }: Entry): string =>
   [briefOf(words), ...client.map(shown), server].join(' ').toLowerCase();
 
-/** `isOneList`: each server has the entries of all, as the machines of one Redis do. Otherwise each has those of its own clients. */
+/**
+ * With `isOneList`, each server has the entries of all servers, as in a cluster that acts as one Redis. Otherwise it
+ * has only those of its own clients.
+ */
 export function SlowLog({ isOneList }: { readonly isOneList: boolean }) {
   const [order, setOrder] = useState('newest');
   const [filter, setFilter] = useState('');

@@ -10,7 +10,7 @@ import { grouped } from '../words.ts';
 import { Chart } from './charts.tsx';
 import { ReportPage, Table } from './report-page.tsx';
 
-/** Each reaches at least so high. */
+/** `least` is the lowest top of the chart's y-axis. */
 const CHARTS: readonly (readonly [label: string, figure: keyof Trend, least: number])[] = [
   ['Errors per second', 'errors', 2],
   ['p99 of writes in ms, at most', 'writeP99Ms', 10],
@@ -18,17 +18,17 @@ const CHARTS: readonly (readonly [label: string, figure: keyof Trend, least: num
   ['Evictions per second', 'evictions', 10],
 ];
 
-/** The charts of a young film show at least so long. */
+/** The minimum time span of the charts, while the recording is still short. */
 const SPAN_MS_MIN = 120_000;
 
-/** `isOneList`: each server has the counts of all, as the machines of one Redis do. */
+/** With `isOneList`, each server has the counts of all servers, as in a cluster that acts as one Redis. */
 export function Statistics({ live, isOneList }: { readonly live: Live; readonly isOneList: boolean }) {
   const answers = useAnswers(['INFO', 'commandstats', 'errorstats']);
   const infosOf = (isSlave: boolean): readonly Answer[] =>
     answers.answers.flatMap(({ server, answer }) =>
       (server.slave !== undefined) === isSlave ? [answer] : [],
     );
-  // Behind a separate gateway, a slave counts its commands again.
+  // Gateways and slaves are shown apart, because both count a forwarded command.
   const gateways = infosOf(false);
   const slaves = infosOf(true).slice(0, isOneList ? 1 : Infinity);
   return (

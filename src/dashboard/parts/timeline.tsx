@@ -1,4 +1,4 @@
-/** The timeline: how the cluster was, when slaves died, and a handle that goes back in time. */
+/** The timeline: the cluster's past states, the deaths of slaves, and a slider that goes back in time. */
 import type { ClusterEvent } from '../../common/message/admin.ts';
 import { durationText } from '../../common/text/amounts.ts';
 import type { Wording } from '../../status/text/machine-words.ts';
@@ -14,9 +14,9 @@ export interface TimelineProps {
 }
 
 const STEP_MS = 50;
-/** Names of the dead that are closer than this part of the timeline would overlap. */
+/** Labels of deaths that are closer than this fraction of the timeline would overlap. */
 const APART = 0.08;
-/** A name that begins behind this part would be cut off at the end. */
+/** A label that begins beyond this fraction of the timeline would be cut off. */
 const LATE = 0.92;
 
 export function Timeline({ film, playing, worded }: TimelineProps) {

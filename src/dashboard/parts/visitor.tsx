@@ -1,4 +1,4 @@
-/** Who is logged in and at which server, and the way out. */
+/** Shows who is logged in at which server, with a button to log out. */
 import { LOGGED_OUT, type Visitor } from '../../common/message/console.ts';
 import { useAction, useAsked } from '../io/asking.ts';
 import { fetchJson, POST } from '../io/commands.ts';
@@ -23,7 +23,7 @@ export function VisitorNote({ isReached }: { readonly isReached: boolean }) {
   );
 }
 
-/** A browser forgets a Basic login only for another one, and only an XMLHttpRequest can give it that. */
+/** A browser forgets Basic credentials only when it is given others, and only an XMLHttpRequest can do that. */
 async function logOut(): Promise<void> {
   const request = new XMLHttpRequest();
   request.open('POST', 'logout', true, LOGGED_OUT, 'none');
@@ -33,7 +33,7 @@ async function logOut(): Promise<void> {
     request.send();
   });
   if (request.status !== 200) throw new Error('You may still be logged in: close the browser.');
-  // The data leaves the screen, also if the next login is cancelled.
+  // Clears the data from the screen, in case the next login is cancelled.
   document.body.replaceChildren('Logged out.');
   location.reload();
 }

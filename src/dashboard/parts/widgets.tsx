@@ -24,7 +24,7 @@ interface FormProps {
   readonly children: preact.ComponentChildren;
 }
 
-/** One that stays on this page. */
+/** A form that submits without leaving the page. */
 export const Form = ({ onSubmit, class: name, children }: FormProps) => (
   <form
     class={name}
@@ -62,7 +62,7 @@ interface DatabaseChoiceProps {
   readonly onChoose: (database: number) => void;
 }
 
-/** Of the databases beyond so many, only those with keys are offered. */
+/** Databases from this number on are offered only if they have keys. */
 const EMPTY_DATABASES_MAX = 256;
 
 export function DatabaseChoice({ count, status, database, onChoose }: DatabaseChoiceProps) {

@@ -37,7 +37,10 @@ const memberOf = (pairs: Answer, name: string): Answer | undefined =>
 
 const nameOf = (answer: Answer | undefined): string => shownText(scalarOf(answer) ?? '');
 
-/** The bytes of a vector would say nothing, and hide the fields behind it. */
+/**
+ * A binary value, such as a vector, is shown only by its size. Its bytes would say nothing, and hide the following
+ * fields.
+ */
 function fieldText([name, answer]: readonly Answer[]): string {
   const value = scalarOf(answer) ?? '';
   const readable = readableOf(value)?.concat(isCut(value) ? '…' : '');

@@ -7,13 +7,13 @@ import { CHANGED, type Edit, markOf, scriptOf } from '../edit.ts';
 import { type Kind, NO_EXPIRY, type Page, PAGE_ROWS, type Reader, type Row } from '../kind.ts';
 import { askFitting, type Located, PER_SCAN } from './keyspace.ts';
 
-/** More than a line of a table shows. */
+/** Cells are truncated to this length, which is more than a table row shows. */
 export const CELL_BYTES = 512;
-/** After so many commands a search says how far it has got. */
+/** The most scan commands for one page of a search. After that, it shows what it has found so far. */
 const SCANS_MAX = 20;
 
 export interface ReadRow extends Row {
-  /** The command that has found it. */
+  /** The command that returned this row. */
   readonly source: Command;
 }
 
@@ -41,7 +41,7 @@ export async function readPage(database: number, reader: Reader, start: string):
   return { rows, next };
 }
 
-/** The same row, with as much of its long cells as can be edited. */
+/** Reloads a row's truncated cells, up to the length that can be edited. */
 export async function wholeRow(database: number, row: ReadRow): Promise<Row> {
   const whole = row.cells.filter(isCut).map(({ sha1 }) => sha1);
   if (whole.length === 0) return row;
@@ -55,7 +55,7 @@ export async function wholeRow(database: number, row: ReadRow): Promise<Row> {
   return { ...row, cells: row.cells.map(wholeOf) };
 }
 
-/** The same rows with the times at which they expire, as far as their names are whole and the user may ask for that. */
+/** Adds expiry times to the rows whose names are not truncated, if the user may query them. */
 export async function withExpiries<One extends Row>(
   { database, key }: Located,
   kind: Kind,
@@ -86,7 +86,9 @@ export async function apply({ database, key }: Located, edit: Edit): Promise<voi
 
 const NO_SCRIPTS = /^NOPERM .*'eval'/;
 
-/** For a user who may not run scripts. A write of somebody else can then come between a check and our write. */
+/**
+ * The fallback for a user who may not run scripts. Another client's write can then come between a check and our write.
+ */
 async function applyInSteps(database: number, { checks, writes }: Edit): Promise<void> {
   for (const { command, is, otherwise } of checks)
     if (markOf(scalarOf(leavesOf(await runOne(command, { database }))[0])) !== markOf(is))

@@ -1,4 +1,4 @@
-/** Finds the keys of a database, and what there is to know of them, with the commands of any client. */
+/** Lists the keys of a database with their types, sizes and TTLs, using ordinary Redis commands. */
 import { type Answer, type Command, COMMANDS_MAX } from '../../../common/message/console.ts';
 import { errorIn, isPartial, listOf, textsOf, startOf, wordOf } from '../../answers.ts';
 import { type Options, run, runOne } from '../../io/commands.ts';
@@ -31,7 +31,7 @@ export async function askFitting(
 
 export interface FoundKeys {
   readonly keys: readonly string[];
-  /** Where to go on; undefined: these are all. */
+  /** The SCAN cursor at which to continue; undefined if the scan is complete. */
   readonly cursor: string | undefined;
 }
 
@@ -50,7 +50,7 @@ export async function findKeys(database: number, pattern: string, from = '0'): P
 }
 
 export interface Facts {
-  /** As TYPE says it. */
+  /** The reply to TYPE. */
   readonly type: string;
   /** Elements, or the bytes of a string or a document. */
   readonly size: number;
@@ -89,10 +89,10 @@ export async function factsOf(
 /** What PTTL says of a key that is not there. */
 const GONE = -2;
 
-/** JSON may need six characters for each of these, and a request has at most 8 MiB. */
+/** The most command bytes per request. JSON may need six characters for a byte, and a request has at most 8 MiB. */
 const REQUEST_BYTES = 1024 * 1024;
 
-/** In as many requests as it takes. */
+/** Runs the commands, split into as many requests as needed. */
 export async function runAll(commands: readonly Command[], options: Options): Promise<readonly Answer[]> {
   if (commands.length === 0) return [];
   const bytes = commands.flat().reduce((sum, word) => sum + word.length, 0);
@@ -111,7 +111,7 @@ export interface Located {
   readonly key: string;
 }
 
-/** `seconds` as typed; none: it never expires. */
+/** `seconds` is the user's input. If it is empty, the key never expires. */
 export async function setExpiry({ database, key }: Located, seconds: string): Promise<void> {
   await runOne(seconds === '' ? ['PERSIST', key] : ['EXPIRE', key, seconds], { database });
 }

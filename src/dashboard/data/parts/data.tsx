@@ -13,7 +13,7 @@ export interface DataProps {
   readonly scene: Scene;
   readonly theme: Theme;
   readonly database: number;
-  /** The choice of the database. */
+  /** The database selector. */
   readonly children: preact.ComponentChildren;
 }
 

@@ -1,4 +1,4 @@
-/** A new element of a collection, or one that is changed or deleted. */
+/** The dialog that adds, changes or deletes an element of a collection. */
 import { useState } from 'preact/hooks';
 
 import { isCut } from '../../answers.ts';
@@ -15,9 +15,9 @@ import { BLANK, Delete, Fields, PairButtons } from './fields.tsx';
 interface ElementDialogProps {
   readonly located: Located;
   readonly kind: Editing;
-  /** Undefined for a new one. */
+  /** Undefined for a new element. */
   readonly chosen: Chosen | undefined;
-  /** Also after a refusal, which may mean that the page is out of date. */
+  /** Also called after a refused edit, which may mean that the page is out of date. */
   readonly onChanged: () => void;
   readonly onClose: () => void;
 }

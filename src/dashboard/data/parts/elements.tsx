@@ -120,7 +120,7 @@ function Table({ kind: { id, columns, hasPairs }, rows, onOpen }: TableProps) {
   );
 }
 
-/** Swedish dates are those of ISO 8601. */
+/** The Swedish locale formats dates as in ISO 8601. */
 const expiryText = ({ expiresAt = 0 }: ReadRow): string =>
   expiresAt > 0 ? new Date(expiresAt).toLocaleString('sv') : '';
 
@@ -131,7 +131,7 @@ const Cell = ({ text }: { readonly text: Text }) => (
   </>
 );
 
-/** More than a line shows. */
+/** The most pairs that are rendered, which is more than a row has room for. */
 const PAIRS_SHOWN = 12;
 
 const Pairs = ({ cells }: Pick<ReadRow, 'cells'>) => (

@@ -1,4 +1,4 @@
-/** What the forms of the data browser consist of. */
+/** The form controls of the data browser. */
 import { useState } from 'preact/hooks';
 
 import { WHOLE_BYTES_MAX } from '../../../common/message/console.ts';
@@ -11,7 +11,7 @@ import type { Draft } from '../value-draft.ts';
 /** The props of the components that show the value of a key. */
 export interface ValueProps {
   readonly located: Located;
-  /** Another object after each reload. */
+  /** A new object after each reload, so that effects can depend on it. */
   readonly facts: Facts;
   readonly onChanged: () => void;
 }
@@ -21,9 +21,9 @@ export const Type = ({ type }: { readonly type: string }) => <span class={`type 
 interface FieldProps {
   readonly name: string;
   readonly draft: Draft;
-  /** What the server has. */
+  /** The value that the server has. */
   readonly stored?: Text | undefined;
-  /** Undefined: it cannot be changed. */
+  /** Undefined if the field is read-only. */
   readonly onChange: ((draft: Draft) => void) | undefined;
 }
 
@@ -32,7 +32,7 @@ const FORMS = { text: '', json: 'JSON', escaped: 'binary: \\x00 stands for one b
 const LINES_MAX = 16;
 const LINE_LENGTH = 70;
 
-/** Not an `input`, which would drop the line breaks of a name. */
+/** Uses a `textarea`, because an `input` would drop the line breaks of a name. */
 export function Field({ name, draft, stored, onChange }: FieldProps) {
   const lines = draft.text.split('\n', LINES_MAX).length + Math.floor(draft.text.length / LINE_LENGTH);
   return (
@@ -59,7 +59,7 @@ export function Field({ name, draft, stored, onChange }: FieldProps) {
 }
 
 interface FieldsProps {
-  /** They repeat if there are more drafts. */
+  /** The labels, which repeat if there are more drafts than labels. */
   readonly names: readonly string[];
   readonly drafts: readonly Draft[];
   readonly stored?: readonly Text[] | undefined;

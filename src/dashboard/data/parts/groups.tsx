@@ -12,7 +12,7 @@ import { type Info, infosOf } from '../stream.ts';
 
 interface GroupsProps {
   readonly located: Located;
-  /** Another object after each reload. */
+  /** A new object after each reload, so that effects can depend on it. */
   readonly facts: Facts;
 }
 
@@ -81,7 +81,7 @@ const Note = ({ text }: { readonly text: string }) => (
   </tr>
 );
 
-/** Redis does not know the lag of a group if entries were deleted behind its last one. */
+/** A count may be nil: Redis does not know a group's lag if entries after its last delivered id were deleted. */
 function countOf(info: Info, name: string): string {
   const count = info.get(name);
   return count === undefined ? 'unknown' : grouped(Number(startOf(count)));

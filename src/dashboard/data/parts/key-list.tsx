@@ -27,7 +27,7 @@ const AGAIN_MS = 1_000;
 
 interface KeyListProps {
   readonly database: number;
-  /** These change when keys have come or gone, and when a value has changed. */
+  /** Refresh counters: `listings` changes when keys were added or deleted, and `edits` when a value has changed. */
   readonly listings: number;
   readonly edits: number;
   readonly opened: string | undefined;
@@ -100,7 +100,7 @@ interface Keyspace {
   readonly error?: string;
 }
 
-/** Looks for keys when the user stops typing, and after each change; and again while the cluster cannot say. */
+/** Lists keys when the user stops typing, and after each change. Retries while the cluster answers with an error. */
 function useKeys(
   database: number,
   pattern: string,
@@ -199,12 +199,12 @@ function Keys({ database, edits, level, isWhole, opened, onOpen, onFolder }: Key
   );
 }
 
-/** The end of a long name often says more than its middle, so it is never left out. */
+/** How many final characters of a long name are always shown. The end often says more than the middle. */
 const END = 12;
 const START = 200;
 
 function Name({ text }: { readonly text: string }) {
-  // Not between the two halves of a character.
+  // Do not split a surrogate pair.
   const at = Math.max(0, text.length - END - (/[\udc00-\udfff]/.test(text.at(-END) ?? '') ? 1 : 0));
   return (
     <td title={text.slice(0, START)}>

@@ -92,7 +92,7 @@ function Lifetime({ located, facts, onChanged, onDeleted }: ValueProps & { reado
 
 function Size({ located: { database, key }, facts }: Omit<ValueProps, 'onChanged'>) {
   const units = KINDS.get(facts.type)?.units;
-  // It is left out for a user who may not ask.
+  // The memory usage is not shown if the user may not query it.
   const { value: bytes } = useAsked(() => runOne(['MEMORY', 'USAGE', key], { database }), [facts]);
   if (units === undefined) return <b>{bytesText(facts.size)}</b>;
   return (

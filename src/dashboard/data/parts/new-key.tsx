@@ -1,4 +1,4 @@
-/** A new key of any type, with its value or its first element. */
+/** The dialog that creates a key of any type, with its value or its first element. */
 import { useState } from 'preact/hooks';
 
 import { useAction } from '../../io/asking.ts';

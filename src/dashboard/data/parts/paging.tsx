@@ -1,4 +1,4 @@
-/** The ways from one page of elements to another: a search, and buttons. */
+/** The controls for paging through elements: a search field, and buttons. */
 import { useState } from 'preact/hooks';
 
 import { Form } from '../../parts/widgets.tsx';

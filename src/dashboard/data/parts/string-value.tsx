@@ -12,7 +12,9 @@ import type { Located } from '../io/keyspace.ts';
 import { type Draft, draftOf, valuesOf } from '../value-draft.ts';
 import { Field, type ValueProps } from './fields.tsx';
 
-/** What was typed, and over which value. It is shown as long as the server has that value. */
+/**
+ * The user's draft, and the stored value that it is based on. The draft is shown as long as the server has that value.
+ */
 interface Typed {
   readonly over: Text;
   readonly draft: Draft;
@@ -59,7 +61,7 @@ export function StringValue({ located, facts, onChanged }: ValueProps) {
   );
 }
 
-/** Of a string that begins like a HyperLogLog. */
+/** Shows the estimated cardinality of a string that begins like a HyperLogLog. */
 function Estimate({
   located: { database, key },
   stored,

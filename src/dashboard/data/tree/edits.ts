@@ -1,4 +1,4 @@
-/** The changes of a JSON document. What was typed goes to the server as it is, which refuses it if it is no JSON. */
+/** The edits of a JSON document. The user's input goes to the server unchanged, and the server refuses invalid JSON. */
 import type { Command } from '../../../common/message/console.ts';
 import type { Text } from '../../answers.ts';
 import { type Check, type Edit, unchanged } from '../edit.ts';
@@ -11,10 +11,10 @@ const DOCUMENTS = ['document', 'documents'] as const;
 
 const JSON_VALUE = 'Value as JSON';
 
-/** What an object or an array has. */
+/** The nouns for the children of an object or an array. */
 export const unitsIn = ({ type }: Value): Editing['units'] => (type === 'array' ? ELEMENTS : MEMBERS);
 
-/** For a value that was opened. `match`: what JSON.GET answered then. */
+/** The edits that change or remove an opened value. `match` is what JSON.GET answered when it was opened. */
 export function changing(value: Value, match: Text): Editing {
   const { path, step } = value;
   const ifUnchanged = (key: string, write: Command): Edit =>
@@ -28,7 +28,7 @@ export function changing(value: Value, match: Text): Editing {
   };
 }
 
-/** For a new member or element. */
+/** The edit that adds a member or an element. */
 export const addingTo = (parent: Value): Editing =>
   parent.type === 'array' ? addingToArray(parent) : addingToObject(parent);
 

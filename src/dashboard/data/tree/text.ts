@@ -2,23 +2,23 @@
 import { isCut, quotedText, shownText, type Text } from '../../answers.ts';
 import type { Place } from './value.ts';
 
-/** This control character is the only one that the server does not escape. */
+/** Escapes DEL, the only control character that the server leaves unescaped. */
 const visible = (json: string): string => json.replaceAll('\x7f', '\\u007f');
 
-/** The value in what JSON.GET has answered for a path with one match. */
+/** Strips the brackets from the reply of JSON.GET for a path with one match. */
 export const textIn = (match: Text): Text =>
   isCut(match)
     ? { ...match, start: visible(match.start.slice(1)), bytes: match.bytes - 2 }
     : visible(match.slice(1, -1));
 
-/** A string, an empty container, or a sign. */
+/** A string, an empty container, or a punctuation mark. */
 const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|\[\]|\{\}|[[\]{},:]/g;
 
 /** A text field with many thousands of lines is slow. */
 const INDENTED_BYTES_MAX = 32 * 1024;
 const INDENTS_MAX = 16;
 
-/** A compact text with a line for each member and element, unless it is long. */
+/** Pretty-prints compact JSON with a line for each member and element, unless it is long. */
 export function indented(json: Text): Text {
   if (isCut(json) || json.length > INDENTED_BYTES_MAX) return json;
   let depth = 0;
@@ -31,7 +31,7 @@ export function indented(json: Text): Text {
   });
 }
 
-/** More than a line shows. */
+/** Labels are truncated to this length, which is more than a line shows. */
 const LABEL_LENGTH = 200;
 
 const shortened = (text: string): string =>

@@ -9,7 +9,7 @@ export interface Place {
 }
 
 export interface Found extends Place {
-  /** As JSON.TYPE says it. */
+  /** The reply to JSON.TYPE. */
   readonly type: string;
   readonly bytes: number;
   /** The number of an object's members or an array's elements. Undefined for other values. */
@@ -19,7 +19,7 @@ export interface Found extends Place {
 }
 
 export interface Value extends Found {
-  /** While these hold, each index in the path names the element that was shown. */
+  /** While these checks pass, each index in the path still refers to the element that was shown. */
   readonly guards: readonly Check[];
 }
 
@@ -31,7 +31,7 @@ export const placeIn = ({ path }: Place, step: string | number): Place => ({
   step,
 });
 
-/** `children`: one page of the parent. */
+/** Adds `guards` to one page of the parent's children. */
 export function guarded(key: string, parent: Value, children: readonly Found[]): readonly Value[] {
   const sameLength = unchanged(['JSON.ARRLEN', key, parent.path], `${parent.count ?? 0}`);
   const checksOf = ({ path, match, bytes }: Found): readonly Check[] =>

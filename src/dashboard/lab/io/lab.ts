@@ -8,14 +8,14 @@ import { Film } from '../../film.ts';
 import { sane } from '../link.ts';
 import type { Deed, Fault, Question, Setup, Told, Trail } from '../messages.ts';
 
-/** The founding of the cluster is over by then. */
+/** The time at which a run is first shown. The cluster has been founded by then. */
 const START_MS = 2_000;
 /** A command that takes longer is shown without its answer. */
 const ANSWER_MS = 6_000;
 const FRAME_MS = 16;
 const TRAILS_MAX = 2;
 
-/** So many simulated milliseconds before something breaks. */
+/** A search starts its replay this many simulated milliseconds before the failure. */
 const LEAD_MS = 2_000;
 
 export class Lab {
@@ -26,12 +26,12 @@ export class Lab {
   told: Told | undefined;
   /** What was done to the cluster, newest first. */
   faults: readonly Fault[] = [];
-  /** The newest first. */
+  /** The traced commands, newest first. */
   trails: readonly Trail[] = [];
   /** The time that is shown. */
   at = 0;
   isPlaying = false;
-  /** Simulated time for each second of the user's. */
+  /** Simulated seconds per real second. */
   speed = 0.1;
   /** The user is waiting for the simulation. */
   isBusy = false;
@@ -39,12 +39,12 @@ export class Lab {
   trouble: string | undefined;
   readonly #worker = new Worker('world.js');
   readonly #listeners = new Set<() => void>();
-  /** Whatever was begun before is given up when something new begins. */
+  /** Counts operations. Beginning a new one cancels all earlier ones. */
   #turn = 0;
   /** The number of times that a run was started. What the worker says of an earlier one is ignored. */
   #run = 0;
   #last: Promise<void> = Promise.resolve();
-  /** Until then there is nothing to which anything could be done. */
+  /** Resolves when the run is open. User actions wait for it, since there is no cluster before. */
   #opening: Promise<void> = Promise.resolve();
 
   constructor() {
@@ -68,7 +68,7 @@ export class Lab {
   async open(wanted: Setup, deeds: readonly Deed[] = [], at = START_MS): Promise<void> {
     const isWanted = this.#begin();
     const setup = sane(wanted);
-    // With another replication, the same command is worth comparing.
+    // If only the replication protocol has changed, the last trace is kept for comparison.
     const isSame = setup.seed === this.setup.seed && setup.copies === this.setup.copies;
     this.trails = isSame && setup.replication !== this.setup.replication ? this.trails.slice(0, 1) : [];
     this.setup = setup;
@@ -93,7 +93,7 @@ export class Lab {
     await this.#show(Math.max(0, at), isWanted);
   }
 
-  /** Does something at the time that is shown. */
+  /** Applies a user action at the time that is shown. */
   async do(kind: string, slave: number): Promise<void> {
     await this.#opening;
     const isWanted = this.#begin();
@@ -120,7 +120,7 @@ export class Lab {
     void this.#play(isWanted);
   }
 
-  /** Plays only so much, and then pauses. */
+  /** Plays `ms` of simulated time, and then pauses. */
   playFor(ms: number, speed: number): void {
     const isWanted = this.#begin();
     this.isPlaying = true;
@@ -203,7 +203,7 @@ export class Lab {
     this.trails = [trail, ...others].slice(0, TRAILS_MAX);
   }
 
-  /** Takes in the answer. There is one question at a time, because the answers have no names. */
+  /** Sends a request to the worker, and applies its answer. Requests go one at a time, because answers have no ids. */
   #ask(question: Question): Promise<void> {
     const run = this.#run;
     this.#last = this.#last.then(

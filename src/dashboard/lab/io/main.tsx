@@ -1,4 +1,4 @@
-/** The door of the laboratory's page: opens the run that the link describes, and keeps the link up to date. */
+/** The entry point of the laboratory's page: opens the run that the link describes, and keeps the link up to date. */
 import { render } from 'preact';
 
 import { prepare } from '../../io/theme.ts';
@@ -16,7 +16,7 @@ const isOther = build !== undefined && build !== BUILD;
 const remark = isOther
   ? 'This link is from another version of Piazza, so the run may be different.'
   : undefined;
-// Without a server the page has its own name.
+// Only a server serves this page as `/lab`. Otherwise the path ends in the page's file name.
 const hasDashboard = location.pathname.endsWith('/lab');
 
 if (location.hash === '') void lab.open({ seed: 1, ...USUAL });

@@ -1,4 +1,7 @@
-/** The slaves of the laboratory, with what can be done to them; and what is true beside what the cluster believes. */
+/**
+ * The laboratory's list of slaves, with buttons that inject faults. It shows each real state beside what the cluster
+ * believes.
+ */
 import type { PictureSlave } from '../../../status/picture.ts';
 import { hueOf, type Theme } from '../../hues.ts';
 import type { Scene } from '../../scene.ts';
@@ -26,7 +29,7 @@ const MORE = [
 export function Breakage({ lab, scene, theme, chosen, onChoose }: BreakageProps) {
   const isPast = lab.at < lab.reached;
   const strike = (kind: string, slave: number): void => {
-    // The whole ring should be seen, though the pointer is still on the button.
+    // Clears the highlight so that the whole ring is visible, although the pointer is still on the button.
     onChoose(undefined);
     void lab.do(kind, slave);
   };

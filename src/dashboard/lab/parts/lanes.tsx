@@ -1,6 +1,6 @@
 /**
- * The way of one command as a diagram: a lane for the client and each slave, an arrow for each message, and a square
- * where a slave has the write on its disk. It is drawn from what happened, not from how it should be.
+ * The trace of one command as a sequence diagram: a lane for the client and each slave, an arrow for each message, and
+ * a square where a slave has the write on its disk. It is drawn from the recorded events.
  */
 import { hueOf, type Theme } from '../../hues.ts';
 import type { Scene } from '../../scene.ts';

@@ -158,7 +158,7 @@ function Settings({ lab }: { readonly lab: Lab }) {
   );
 }
 
-/** Then everything else is the seed's as well, so that the run is the one that was tested. */
+/** With the seed's faults, the seed also chooses the setup, so that the run is the one that was tested. */
 const FROM_SEED = { hasFaults: true, replication: undefined, slaves: undefined, copies: undefined };
 
 interface CountProps {

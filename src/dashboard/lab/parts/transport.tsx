@@ -1,4 +1,4 @@
-/** Moves through the time of the laboratory: play, step, and a handle that goes back. */
+/** The laboratory's playback controls: play, step, and a time slider. */
 import type { Lab } from '../io/lab.ts';
 
 const SPEEDS = [
@@ -9,9 +9,9 @@ const SPEEDS = [
   [10, '10'],
 ] as const;
 
-/** The handle reaches at least so far, so that it does not jump at the beginning. */
+/** The minimum span of the slider, so that its handle does not jump at the beginning. */
 const SPAN_MS = 10_000;
-/** Names that are closer than this part of the timeline would overlap. */
+/** Labels that are closer than this fraction of the timeline would overlap. */
 const APART = 0.08;
 
 /** Simulated time in seconds. */

@@ -1,4 +1,7 @@
-/** Where the bundle of the pages Search and Slow log begins. Like the tree's bundle, it has its own Preact, and needs no removal. */
+/**
+ * The entry point of the bundle with the Search and Slow log pages. Like the JSON tree's bundle, it has its own Preact,
+ * and needs no cleanup.
+ */
 import { render } from 'preact';
 
 import type { Status } from '../../../common/message/admin.ts';

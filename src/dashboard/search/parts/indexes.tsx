@@ -21,7 +21,7 @@ export function Indexes({ status }: { readonly status: Status | undefined }) {
     compareKeys(a.index.name, b.index.name),
   );
   const count = status ? indexCountOf(status) : 0;
-  // The status has only some of many names, and has cut the long ones.
+  // The names come from FT._LIST, because the status lists only some indexes, and truncates long names.
   const { value: names, error } = useAsked(
     async () =>
       listOf(await runOne(['FT._LIST']))

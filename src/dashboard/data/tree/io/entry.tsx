@@ -1,5 +1,5 @@
 /**
- * Where the bundle of the tree begins.
+ * The entry point of the JSON tree's bundle.
  *
  * It has its own Preact, and shares only `show` with the dashboard's bundle. So it also works in a page that was opened
  * before an upgrade. The tree has no timer and no listener outside of its element, and so needs no removal.

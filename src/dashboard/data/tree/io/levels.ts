@@ -47,7 +47,7 @@ export async function readLevel(located: Located, parent: Value, place: PagePosi
   return { rows: await rowsAt(steps), from: `${from}`, next, manner: 'indexed', place };
 }
 
-/** What JSON.GET answers now, with as much of it as can be edited. */
+/** The current reply of JSON.GET for a value, up to the length that can be edited. */
 export async function readMatch({ database, key }: Located, { path, bytes }: Value): Promise<Text> {
   if (bytes > OPENED_BYTES_MAX) throw new Error(TOO_LARGE);
   const match = scalarOf(await runOne(['JSON.GET', key, path], { database }));
@@ -55,7 +55,7 @@ export async function readMatch({ database, key }: Located, { path, bytes }: Val
   return match;
 }
 
-/** Leaves out the places where nothing is. */
+/** Reads the type, size and text at each path. Paths that match nothing are left out. */
 async function inspect({ database, key }: Located, places: readonly Place[]): Promise<readonly Found[]> {
   const facts = await answersTo(
     database,
@@ -84,7 +84,7 @@ async function inspect({ database, key }: Located, places: readonly Place[]): Pr
   });
 }
 
-/** A command with a path answers with a list of its matches. Empty if there is none. */
+/** The first match in the reply to a command with a path, or an empty string. */
 const onlyIn = (answer: Answer | undefined): string => wordOf(listOf(answer)[0]);
 
 /** Rejects with the first error. */
@@ -95,14 +95,17 @@ async function answersTo(database: number, commands: readonly Command[]): Promis
   return answers;
 }
 
-/** No command gives only some names of an object. ARGV has its path, the index of the first name, and their number. */
+/**
+ * A script that pages through an object's names, which no command does. ARGV has the path, the first index, and the
+ * count.
+ */
 const SOME_NAMES = `local names = redis.call('JSON.OBJKEYS', KEYS[1], ARGV[1])[1] or {}
 return {unpack(names, ARGV[2] + 1, math.min(#names, ARGV[2] + ARGV[3]))}`;
 
-/** Up to so many names, all are fetched for a page, and no script is run. */
+/** For an object with at most this many names, all are fetched and no script is run. */
 const FEW_NAMES = 1_000;
 
-/** A user who may not run scripts gets as far as one answer reaches. */
+/** A page of an object's names. A user who may not run scripts can see only the names that fit into one reply. */
 async function namesIn({ database, key }: Located, object: Value, from: number): Promise<readonly Text[]> {
   const { path, count = 0 } = object;
   const amongAll = async (): Promise<readonly Text[]> =>

@@ -16,7 +16,7 @@ import type { Value } from '../value.ts';
 
 interface BranchProps {
   readonly located: Located;
-  /** Another object after each reload, so that the levels below are read again. */
+  /** A new object after each reload, so that the levels below are read again. */
   readonly value: Value;
   readonly onOpen: (value: Value) => void;
   readonly onAdd: (parent: Value) => void;
