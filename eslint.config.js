@@ -24,7 +24,18 @@ const USES = {
   cli: ['common', 'status', 'redis', 'client', 'transfer'],
   // The archiver replays with the slave's code, and reaches the cluster as the command line does.
   archive: ['common', 'storage', 'status', 'redis', 'slave', 'client', 'transfer', 'cli'],
-  server: ['common', 'storage', 'status', 'redis', 'gateway', 'coordination', 'slave', 'client', 'transfer'],
+  server: [
+    'common',
+    'storage',
+    'status',
+    'redis',
+    'gateway',
+    'coordination',
+    'slave',
+    'client',
+    'transfer',
+    'testing',
+  ],
 };
 
 const rooms = Object.keys(USES);

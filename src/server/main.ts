@@ -8,6 +8,8 @@ import { logFileComplaint, logOf } from './io/log-file.ts';
 import { startMachine } from './io/machine.ts';
 import { announceFailure } from './io/readiness.ts';
 import { isDaemonWanted } from './io/service.ts';
+import { localComplaints } from './local/complaints.ts';
+import { LocalCluster } from './local/io/cluster.ts';
 
 const name = 'piazza-server';
 const isDaemon = takeDaemonMark();
@@ -16,6 +18,8 @@ if (outcome.kind !== 'setup') endWith(name, outcome);
 hideSecretArguments();
 const { setup, input, file } = outcome;
 const { config, redis, passedOver, warnings } = setup;
+const complaints = localComplaints(setup, file !== undefined || input !== undefined);
+if (complaints.length > 0) endWith(name, { kind: 'complaints', complaints });
 const complaint = logFileComplaint(config);
 if (complaint !== undefined) endWith(name, { kind: 'complaints', complaints: [complaint] });
 if (isDaemonWanted(redis) && !isDaemon) void daemonize(input).then((status) => process.exit(status));
@@ -33,6 +37,8 @@ function serve(): void {
     stopMs: config.drainTimeoutMs,
     inheritance: { input, env: isDaemon ? DAEMON_ENV : undefined },
     start: (ending) => {
+      if (config.local !== 'no')
+        return Promise.resolve(new LocalCluster(config, process.argv.slice(2), log).start(ending));
       const fail = (why: string): never => {
         announceFailure(setup, why);
         return ending.fail(why);

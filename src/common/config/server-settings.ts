@@ -52,6 +52,15 @@ export const serverSettings = {
     what: 'HOST[:PORT] of all machines, this one included, in the same order at each',
     why: 'PORT is the client port, by default the same as here. Of three machines, any one may fail.',
   },
+  local: {
+    kind: 'choice',
+    option: 'local',
+    group: 'Network',
+    preset: 'no',
+    choices: ['no', '3'],
+    what: 'run this many machines on this computer, to try a failover',
+    why: '--port and --http-port lead to the master, and the machines take the nine ports above --port. Their data and logs are in the folder local of --dir.',
+  },
   advertise: {
     kind: 'text',
     form: 'host',

@@ -19,6 +19,7 @@ import type { OwnFigures } from '../../gateway/io/port.ts';
 import { encodeReply } from '../../redis/protocol/writer.ts';
 import type { Refused } from '../../redis/users/access-log.ts';
 import { logOf } from './log-file.ts';
+import { withQuietStart } from './quiet-start.ts';
 import type { Call, FromThread, SharedTuning, ThreadData, ToThread } from './thread-messages.ts';
 import { watchLateness } from '../../common/clocks/io/thread-lateness.ts';
 
@@ -137,7 +138,7 @@ function serve(server: CoordinationServer): void {
 limitMemoryTo(memoryLimitBytes);
 watchLateness();
 collectRegularly();
-const log = logOf(config);
+const log = config.coordination.length <= 1 ? withQuietStart(logOf(config)) : logOf(config);
 void startCoordinationServer(config, { log, ending, beside, figuresBeside, accessLogBeside: { note } })
   .then(serve)
   .catch((error: unknown) => {

@@ -95,7 +95,7 @@ const nameOf = ({ host, port }: Address): string =>
   }-${port}`;
 
 /** The line in a file, which is written if it is not there. A crash leaves all of it or nothing. */
-function kept(file: string, make: () => string): string {
+export function kept(file: string, make: () => string): string {
   try {
     return readFileSync(file, 'utf8').trim();
   } catch (error) {

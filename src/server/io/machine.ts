@@ -32,10 +32,12 @@ import { refuseNodeOfSeveral } from './cluster-node.ts';
 import { CoordinationThread } from './coordination-thread.ts';
 import { openEntrances } from './entrances.ts';
 import { keepClientsOut, untilLoaded } from './dump-wiring.ts';
+import { logGreeting } from './greeting.ts';
 import { correctId, homeOf, settle } from './home.ts';
 import { refuseSecondCluster } from './lone-machine.ts';
 import { findPlace } from './place.ts';
 import { writeProbeFile } from './probe-file.ts';
+import { withQuietStart } from './quiet-start.ts';
 import { announceReadiness } from './readiness.ts';
 import { Service } from './service.ts';
 import { applySettings } from './shown-settings.ts';
@@ -91,6 +93,7 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
     dir: files.dir,
     live: saves.live,
   });
+  logGreeting(setup, { host, port: slave.port, httpPort }, log);
   await openEntrances(slave.clients.server, [host, ...otherHosts], setup);
   service.started();
   writeProbeFile(parts.coordination.host, httpPort, config.tlsCert !== undefined, log);
@@ -134,7 +137,7 @@ async function startSlaveOf(
   const slave = await startSlave({
     config: machine.entry === undefined ? { ...parts.slave, coordination: [own] } : parts.slave,
     version: packageVersion(),
-    log,
+    log: config.servers.length <= 1 ? withQuietStart(log) : log,
     ending,
     coordination,
     saving: saves.saver,

@@ -5,14 +5,12 @@
  * with it those 10,000 higher. The proxy listens at the first one all the time, which keeps other clusters out of the block.
  */
 import { randomInt } from 'node:crypto';
-import { connect, createServer, type Socket } from 'node:net';
-import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { listen } from '../../common/io/listen.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
-import { HOST } from '../plan.ts';
-import { WAIT_MS_MAX, type ServerLocation, type Server, type Servers } from './servers.ts';
+import { masterPortAt, pass } from './probes.ts';
+import { TcpProxy } from './proxy.ts';
+import { placesAbove, WAIT_MS_MAX, type ServerLocation, type Server, type Servers } from './servers.ts';
 
 /** All ports stay below 32,768, where those begin that systems give to outgoing connections. */
 const FIRST_PORT = 20_000;
@@ -21,18 +19,12 @@ const BLOCK_PORTS = 10;
 
 const LOOK_MS = 20;
 
-/** A server that is silent for so long is asked again. */
-const ANSWER_MS_MAX = 5_000;
-
 export class Cluster {
   readonly port: number;
   readonly #servers: Servers;
   readonly #places: readonly ServerLocation[];
   readonly #alive = new Map<ServerLocation, Server>();
-  readonly #proxy = createServer({ allowHalfOpen: true, noDelay: true }, (client) => this.#forward(client));
-  /** Undefined while there is none. Then new connections wait. */
-  #master: ServerLocation | undefined;
-  readonly #waiting = new Set<Socket>();
+  readonly #proxy = new TcpProxy();
 
   /** Tries the next block if another program has a port of this one. */
   static async start(servers: Servers): Promise<Cluster> {
@@ -40,8 +32,8 @@ export class Cluster {
     for (let tried = 0; ; tried += 1) {
       const cluster = new Cluster(servers, FIRST_PORT + ((first + tried) % BLOCKS) * BLOCK_PORTS);
       try {
-        await listen(cluster.#proxy, { host: HOST, port: cluster.port });
-        cluster.#lead(await cluster.#complete());
+        await cluster.#proxy.listen(cluster.port);
+        cluster.#proxy.leadTo((await cluster.#complete()).port);
         return cluster;
       } catch (error) {
         if (!cluster.#isPortTaken(error) || tried === BLOCKS - 1) throw error;
@@ -55,21 +47,15 @@ export class Cluster {
   private constructor(servers: Servers, port: number) {
     this.#servers = servers;
     this.port = port;
-    // A machine needs the ports 10,000 above its own and the next two.
-    this.#places = [1, 4, 7].map((offset, at) => ({
-      name: `machine-${at + 1}`,
-      port: port + offset,
-      sentinelPort: port + offset + 1,
-      httpPort: port + offset + 2,
-    }));
+    this.#places = placesAbove(port);
   }
 
   async killMaster(): Promise<void> {
     const master = await this.#complete();
-    this.#master = undefined;
+    this.#proxy.leadTo(undefined);
     await this.#alive.get(master)?.kill();
     this.#alive.delete(master);
-    this.#lead(await this.#masterWhen('/readyz'));
+    this.#proxy.leadTo((await this.#masterWhen('/readyz')).port);
   }
 
   /** Starts the machines that do not run. Resolves with the master when any one may be lost. */
@@ -104,43 +90,4 @@ export class Cluster {
     const offset = (taken - this.port) % 10_000;
     return codeOf(error) === 'EADDRINUSE' || (offset >= 0 && offset < BLOCK_PORTS);
   }
-
-  #lead(master: ServerLocation): void {
-    this.#master = master;
-    for (const client of this.#waiting) this.#join(client, master);
-    this.#waiting.clear();
-  }
-
-  #forward(client: Socket): void {
-    client.on('error', () => client.destroy()).once('close', () => this.#waiting.delete(client));
-    if (this.#master === undefined) this.#waiting.add(client);
-    else this.#join(client, this.#master);
-  }
-
-  #join(client: Socket, { port }: ServerLocation): void {
-    const server = connect({ host: HOST, port, noDelay: true });
-    server.on('error', () => client.destroy());
-    client.once('close', () => server.destroy());
-    client.pipe(server).pipe(client);
-  }
-}
-
-/** Rejects with the reason if the machine does not pass. */
-async function pass({ httpPort }: ServerLocation, probe: string): Promise<void> {
-  const answer = await ask(httpPort, `GET ${probe} HTTP/1.0\r\nHost: ${HOST}\r\n\r\n`);
-  if (!/^\S+ 200 /.test(answer)) throw new Error(`${probe} says: ${answer.split('\r\n\r\n').at(-1) ?? ''}`);
-}
-
-async function masterPortAt({ sentinelPort }: ServerLocation): Promise<number> {
-  const answer = await ask(sentinelPort, 'SENTINEL MASTERS\r\nQUIT\r\n');
-  const port = /\r\nport\r\n\$\d+\r\n(\d+)\r\n/.exec(answer)?.[1];
-  if (port === undefined) throw new Error(`Sentinel names no master: ${answer.trim()}`);
-  return Number(port);
-}
-
-/** The request must make the server close the connection. */
-function ask(port: number, request: string): Promise<string> {
-  const socket = connect({ host: HOST, port, signal: AbortSignal.timeout(ANSWER_MS_MAX) });
-  socket.write(request);
-  return text(socket);
 }

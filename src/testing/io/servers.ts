@@ -28,10 +28,23 @@ export interface ServerLocation {
   readonly httpPort: number;
 }
 
+/** Three machines on the nine ports above `port`. Each machine also uses the ports 10,000 above its three. */
+export const placesAbove = (port: number): readonly ServerLocation[] =>
+  [1, 4, 7].map((offset, at) => ({
+    name: `machine-${at + 1}`,
+    port: port + offset,
+    sentinelPort: port + offset + 1,
+    httpPort: port + offset + 2,
+  }));
+
 export interface Server {
+  /** Undefined if the system could not start the process. */
+  readonly pid: number | undefined;
+  readonly closed: Promise<unknown>;
   /** Resolves with the port for clients. */
   readonly ready: Promise<number>;
-  kill(): Promise<void>;
+  /** Sends the signal, by default SIGKILL, and resolves when the process has ended. */
+  kill(signal?: NodeJS.Signals): Promise<void>;
 }
 
 export class Servers {
@@ -50,13 +63,9 @@ export class Servers {
   /** `all`: the machines of its cluster, if there are several. */
   start(place: ServerLocation, all?: readonly ServerLocation[]): Server {
     if (this.#isClosed) throw new Error('Piazza was stopped');
-    const child = spawn(process.execPath, [PROGRAM, ...this.#argsOf(place, all)], {
-      stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
-      env: { ...process.env, [PARENT_FD_VARIABLE]: '3' },
-    });
-    const server = watched(child, this.#onCrash);
+    const server = spawnServer(this.#argsOf(place, all), this.#onCrash);
     this.#running.add(server);
-    child.once('close', () => this.#running.delete(server));
+    void server.closed.then(() => this.#running.delete(server));
     return server;
   }
 
@@ -101,6 +110,15 @@ export class Servers {
   }
 }
 
+/** Starts a `piazza-server` that ends with this process. `onCrash` is called if the server fails after it was ready. */
+export function spawnServer(args: readonly string[], onCrash: (error: Error) => void): Server {
+  const child = spawn(process.execPath, [PROGRAM, ...args], {
+    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+    env: { ...process.env, [PARENT_FD_VARIABLE]: '3' },
+  });
+  return watched(child, onCrash);
+}
+
 function watched(child: ChildProcess, onCrash: (error: Error) => void): Server {
   let log = '';
   let printed = '';
@@ -125,9 +143,9 @@ function watched(child: ChildProcess, onCrash: (error: Error) => void): Server {
       else if (!child.killed && status !== 0) onCrash(failure(`has crashed (${how})`));
     });
   });
-  const kill = async (): Promise<void> => {
-    child.kill('SIGKILL');
+  const kill = async (signal: NodeJS.Signals = 'SIGKILL'): Promise<void> => {
+    child.kill(signal);
     await closed;
   };
-  return { ready, kill };
+  return { pid: child.pid, ready, closed, kill };
 }

@@ -43,7 +43,7 @@ export async function intervalsOf(from: readonly string[]): Promise<readonly { f
 /** Until the cluster has heard that this time can be restored. */
 export const untilArchived = (
   client: { call(...words: string[]): Promise<unknown> },
-  archiver: Program,
+  archiver: Pick<Program, 'tail'>,
   time = Date.now(),
 ): Promise<void> =>
   until(

@@ -115,7 +115,7 @@ async function expectStartWithDebianConf(home: string): Promise<void> {
   const [, port = ''] = /^ready port=(\d+)/.exec(stdout) ?? [];
   try {
     expect(await toolOutput('redis-cli', ['-p', port, 'incr', 'visits'])).to.equal('1\n');
-    expect(readFileSync(logfile, 'utf8')).to.include('a new cluster');
+    expect(readFileSync(logfile, 'utf8')).to.include('Piazza ');
   } finally {
     process.kill(Number(readFileSync(pidfile, 'utf8')), 'SIGTERM');
     await until('stopped', () => !existsSync(pidfile));

@@ -128,7 +128,10 @@ describe('piazza-server with a redis.conf', () => {
 
   it('logs what it passes over and the lines of both threads, but no password', () => {
     expect(logged()).to.match(/no effect here: masterauth hz\n/);
-    expect(logged()).to.include('looking for a coordination server').and.include('the cluster is healthy');
+    expect(logged()).to.match(/Piazza \d.*\n.* address .*\n.* directory .*\n.* dashboard /);
+    expect(logged())
+      .to.include('the cluster is healthy')
+      .and.not.match(/ info .*(coordination server|registered|healing)/);
     expect(logged()).to.not.include('sesame');
     expect(program.errors).to.deep.equal([]);
   });

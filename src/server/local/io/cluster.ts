@@ -1,0 +1,141 @@
+/**
+ * `piazza-server --local 3`: runs three machines as child processes, and starts each again when it ends.
+ *
+ * This process stores nothing and takes no part in a failover. It only forwards `--port` and `--http-port` to the master.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+
+import type { ServerConfig } from '../../../common/config/schema.ts';
+import type { Log } from '../../../common/io/log.ts';
+import { bindPort } from '../../../common/io/ports.ts';
+import { type Ending, type Running, say } from '../../../common/io/process.ts';
+import { messageOf } from '../../../common/util/thrown.ts';
+import { masterPortAt, pass } from '../../../testing/io/probes.ts';
+import { TcpProxy } from '../../../testing/io/proxy.ts';
+import {
+  placesAbove,
+  type Server,
+  type ServerLocation,
+  spawnServer,
+  WAIT_MS_MAX,
+} from '../../../testing/io/servers.ts';
+import { HOST } from '../../../testing/plan.ts';
+import { greetingOf } from '../../io/greeting.ts';
+import { folderOf, noteMasterPid, optionsOf, prepareFolder } from './folder.ts';
+
+/** A dead machine stays away long enough for a person to see the failover. */
+const RESTART_MS = 3_000;
+
+/** A machine that has not stopped after this long is killed. */
+const STOP_MS_MAX = 5_000;
+
+const POLL_MS = 250;
+
+export class LocalCluster {
+  readonly #config: ServerConfig;
+  readonly #args: readonly string[];
+  readonly #log: Log;
+  readonly #alive = new Map<ServerLocation, Server>();
+  readonly #clients = new TcpProxy();
+  readonly #dashboard = new TcpProxy();
+  #master: ServerLocation | undefined;
+  #isStopping = false;
+
+  /** `args` is the user's command line, which every machine gets. */
+  constructor(config: ServerConfig, args: readonly string[], log: Log) {
+    this.#config = config;
+    this.#args = args;
+    this.#log = log;
+  }
+
+  /** Returns at once, so that Ctrl-C also works while the machines start. */
+  start(ending: Ending): Running {
+    this.#run().catch((error: unknown) => {
+      if (this.#isStopping) return;
+      this.#log.error(messageOf(error));
+      ending.end('the local cluster cannot run', 1);
+    });
+    return { stop: () => this.#stop() };
+  }
+
+  async #run(): Promise<void> {
+    const port = await open(this.#clients, this.#config.port, '--port');
+    const httpPort = await open(this.#dashboard, this.#config.httpPort, '--http-port');
+    prepareFolder(this.#config);
+    for (const line of greetingOf({ host: HOST, port, httpPort, dir: folderOf(this.#config), hasTls: false }))
+      say(line);
+    const places = placesAbove(port);
+    await Promise.all(places.map((place) => this.#startMachine(place)));
+    await untilSafe(places);
+    while (this.#master === undefined) await this.#pollMaster();
+    say(`ready port=${port} http-port=${httpPort}`);
+    while (!this.#isStopping) await this.#pollMaster();
+  }
+
+  async #startMachine(place: ServerLocation): Promise<void> {
+    if (this.#isStopping) return;
+    const args = [...this.#args, ...optionsOf(this.#config, place)];
+    const server = spawnServer(args, (error) => this.#log.debug(error.message));
+    this.#alive.set(place, server);
+    say(`started ${place.name} pid=${server.pid ?? 'none'} port=${place.port}`);
+    void server.closed.then(() => this.#onClosed(place));
+    await server.ready;
+  }
+
+  async #onClosed(place: ServerLocation): Promise<void> {
+    this.#alive.delete(place);
+    if (place === this.#master) this.#lead(undefined);
+    // If the machine could not start at all, this process begins to stop during the pause.
+    await pause(0);
+    if (this.#isStopping) return;
+    say(`${place.name} has ended, and starts again in ${RESTART_MS / 1_000} s`);
+    await pause(RESTART_MS);
+    await this.#startMachine(place).catch((error: unknown) =>
+      this.#log.warn(`${place.name}: ${messageOf(error)}`),
+    );
+  }
+
+  /** The master is the living machine that two machines name, so that a machine that hangs is outvoted. */
+  async #pollMaster(): Promise<void> {
+    await pause(POLL_MS);
+    const named = await Promise.all(
+      [...this.#alive.keys()].map((place) => masterPortAt(place).catch(() => undefined)),
+    );
+    const master = [...this.#alive.keys()].find(
+      ({ port }) => named.filter((one) => one === port).length >= 2,
+    );
+    if (master === undefined || master === this.#master || this.#isStopping) return;
+    this.#lead(master);
+    say(`the master is ${master.name}`);
+  }
+
+  #lead(master: ServerLocation | undefined): void {
+    this.#master = master;
+    this.#clients.leadTo(master?.port);
+    this.#dashboard.leadTo(master?.httpPort);
+    noteMasterPid(this.#config, master && this.#alive.get(master)?.pid);
+  }
+
+  async #stop(): Promise<void> {
+    this.#isStopping = true;
+    const killAll = (signal: NodeJS.Signals): Promise<unknown> =>
+      Promise.all([...this.#alive.values()].map((server) => server.kill(signal)));
+    await Promise.race([killAll('SIGTERM'), pause(STOP_MS_MAX)]);
+    await killAll('SIGKILL');
+  }
+}
+
+const open = (proxy: TcpProxy, port: number, option: string): Promise<number> =>
+  bindPort({ host: HOST, port, option }, () => proxy.listen(port));
+
+/** Resolves when any one machine may be lost. Rejects with a machine's reason if that takes too long. */
+async function untilSafe(places: readonly ServerLocation[]): Promise<void> {
+  for (const end = performance.now() + WAIT_MS_MAX; ; await pause(POLL_MS)) {
+    try {
+      await Promise.all(places.map((place) => pass(place, '/safez')));
+      return;
+    } catch (error) {
+      if (performance.now() > end) throw error;
+    }
+  }
+}
