@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
@@ -16,7 +17,7 @@ import { lives } from '../../support/processes/spawned.ts';
 const PORT = 1_600;
 
 /** Outside of the checkout, this function finds the programs as `npx` does inside. */
-const NPX = 'npx() { name=${1#piazza-}; shift; exec node "dist/$name/main.js" "$@"; }';
+const NPX = 'npx() { name=$(echo $1 | cut -d- -f2); shift; exec node "dist/$name/main.js" "$@"; }';
 
 const page = readFileSync('docs/tutorial.md', 'utf8').replaceAll('6379', `${PORT}`);
 
@@ -107,8 +108,9 @@ describe('the tutorial', function () {
 
   /** A reader takes a few seconds between two steps, in which the archive catches up. */
   async function catchUp(archiver: Terminal): Promise<void> {
+    const noted = Date.parse(readFileSync(join(dir, 'piazza-data/before.txt'), 'utf8').trim());
     const redis = new Redis(PORT, '127.0.0.1');
-    await untilArchived(redis, archiver, Date.now() + 1_000).finally(() => redis.disconnect());
+    await untilArchived(redis, archiver, noted).finally(() => redis.disconnect());
   }
 
   it('loses no job with the master, gets deleted data back, and keeps it through a stop', async () => {
@@ -126,7 +128,8 @@ describe('the tutorial', function () {
     expect(shop.tail).to.include(`\n${count} orders accepted, ${count} jobs completed`);
 
     const archiver = await start();
-    await catchUp(archiver);
+    // The noted time is rounded down to a second, and must not be before the end of the base backup.
+    await pause(2_000);
     while (!left[0][0].includes(' dump ')) await run();
     await catchUp(archiver);
     while (left.length > 1) await run();
