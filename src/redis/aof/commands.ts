@@ -4,8 +4,8 @@
  *     #TS:1700000000 ⏎    *2 ⏎ $3 ⏎ DEL ⏎ $1 ⏎ k ⏎    …
  *
  * Invariants
- *   1. The commands do not depend on the pieces in which the bytes come.
- *   2. It holds one command and one piece at most.
+ *   1. The commands do not depend on how the input is split into chunks.
+ *   2. At most one command and one chunk are buffered.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { STRING_BYTES_MAX } from '../commands/limits.ts';
@@ -13,7 +13,7 @@ import { damaged, type DumpError } from '../rdb/dump-error.ts';
 
 export interface LoggedCommand {
   readonly args: readonly Buffer[];
-  /** Of its first byte in the file. */
+  /** The file offset of the command's first byte. */
   readonly offset: number;
 }
 
@@ -23,7 +23,7 @@ const DOLLAR = 0x24;
 const CR = 0x0d;
 const LF = 0x0a;
 
-/** Of an annotation, as in Redis. */
+/** The maximum length of an annotation line, as in Redis. */
 const LINE_BYTES_MAX = 1_024;
 
 /** No server takes a larger command. */
@@ -37,10 +37,10 @@ export class CommandSplitter {
   #at = 0;
   /** The offset of `#bytes` in the file. */
   #base: number;
-  /** Pieces that wait until a long argument is complete, and how many bytes it lacks. */
+  /** The chunks buffered until a long argument is complete, and how many of its bytes are still missing. */
   #held: Buffer[] = [];
   #lacking = 0;
-  /** Of the current command. */
+  /** The file offset at which the current command begins. */
   #start: number;
   #args: Buffer[] = [];
   #missing = 0;
@@ -75,7 +75,7 @@ export class CommandSplitter {
     }
   }
 
-  /** Both return false if bytes are missing. */
+  /** Reads an annotation or a command's header. Like `#argument`, returns false if more bytes are needed. */
   #head(): boolean {
     const isAnnotation = this.#bytes[this.#at] === HASH;
     const end = this.#lineEnd(isAnnotation ? HASH : STAR, 'no command begins there');
@@ -101,7 +101,7 @@ export class CommandSplitter {
     return true;
   }
 
-  /** The place behind the line that begins here. */
+  /** The position just after the current line; undefined if the line is incomplete. */
   #lineEnd(first: number, otherwise: string): number | undefined {
     const bytes = this.#bytes;
     if (this.#at === bytes.length) return undefined;

@@ -15,7 +15,7 @@ interface Line {
 }
 
 /**
- * The names of the files to load, in order. `text`: with a character for each byte.
+ * The names of the files to load, in order. `text` is the manifest, with one character per byte.
  *
  * @throws DumpError if Redis would refuse it.
  */

@@ -1,7 +1,8 @@
 /**
- * Reads one append-only file in pieces: a dump if it begins with one, and then commands. It does not know what they do.
+ * Reads one append-only file in chunks: an optional RDB preamble, then commands, which are not interpreted.
  *
- * Only its end shows whether a transaction is finished. So whoever applies the commands reads the file a second time, up to `end`.
+ * Only the end of the file shows whether its last transaction is complete. So a caller that applies the commands reads
+ * the file a second time, up to the offset that `end` returns.
  */
 import { quoted } from '../../common/text/quoted.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -17,14 +18,14 @@ export class AofReader {
   #dump: DumpReader | undefined;
   #commands: CommandSplitter | undefined;
   #pushed = 0;
-  /** Of the MULTI whose EXEC has not come yet. */
+  /** The offset of the MULTI whose EXEC has not been read yet. */
   #multiAt: number | undefined;
 
   constructor(limits: ReaderLimits) {
     this.#limits = limits;
   }
 
-  /** MULTI and EXEC are not given. The search indexes of the dump come as commands. @throws DumpError */
+  /** Yields everything except MULTI and EXEC. The dump's search indexes are yielded as commands. @throws DumpError */
   *push(chunk: Buffer): Generator<AofItem> {
     if (this.#pushed === 0 && chunk.length > 0) this.#open(chunk);
     const before = this.#pushed;
@@ -48,7 +49,7 @@ export class AofReader {
   }
 
   /**
-   * Returns how many bytes count: not those of a command or transaction that is cut off.
+   * Returns the valid length of the file, which excludes a truncated last command or transaction.
    *
    * @throws DumpError if the dump is not whole.
    */
