@@ -6,7 +6,7 @@
  *                  │                └─► refused ─► a pause ───────────────────────────────────────┤
  *                  └──────────────────────── unless its time is over ◄────────────────────────────┘
  *
- * This file keeps the time. It knows no commands and no replies: `blocking-command.ts` does.
+ * This file handles the timeouts. Commands and replies are handled by `blocking-command.ts`.
  *
  * Invariants
  *   1. A client is told that its time is over only after an owner has found nothing for it.
@@ -20,11 +20,11 @@ import { RetryingClients } from './retrying-clients.ts';
 import { afterTimeout } from './timeout.ts';
 
 export interface WaitingRequest extends BlockedRequest {
-  /** Whether an owner has found nothing for it. */
+  /** Whether an owner has run the command and found nothing to return. */
   readonly hasBlocked: boolean;
   /** Begins a wait at the owner. */
   wait(hear: (finding: Finding) => void): void;
-  /** Asks for the wait to end, and no further one to block. */
+  /** Asks the owner to end the current wait, and keeps the request from blocking again. */
   withdraw(): void;
   /** Ends the wait if its user may not run the command any more. */
   review(): void;
@@ -34,13 +34,13 @@ interface Blocked {
   readonly request: WaitingRequest;
   /** False during the pause after a refusal. */
   isWaiting: boolean;
-  /** How it ends, unless its wait brings an answer. */
+  /** How the request will end, unless its wait still brings an answer. */
   ending: Ending | undefined;
   stopClock: () => void;
 }
 
 export class BlockedClients {
-  /** Those that came while owners did not all know waits yet. */
+  /** The clients that blocked during an upgrade, before all owners supported waits. */
   readonly retrying: RetryingClients;
   readonly #clock: Pick<Clock, 'after'>;
   readonly #blocked = new Map<object, Blocked>();
@@ -66,7 +66,7 @@ export class BlockedClients {
     return keys;
   }
 
-  /** For INFO. */
+  /** The counts of blocking keys that INFO reports. */
   get keyCounts(): readonly (readonly [string, number])[] {
     const { keys } = this;
     return [
@@ -75,7 +75,7 @@ export class BlockedClients {
     ];
   }
 
-  /** A client sends one command at a time that waits. */
+  /** Blocks a client. Each client has at most one blocking command at a time. */
   begin(request: WaitingRequest): void {
     const blocked: Blocked = { request, isWaiting: false, ending: undefined, stopClock: () => undefined };
     this.#blocked.set(request.client, blocked);
@@ -84,7 +84,9 @@ export class BlockedClients {
     this.#wait(blocked);
   }
 
-  /** `CLIENT UNBLOCK`: returns whether the client was waiting. `isError`: it is told so. */
+  /**
+   * `CLIENT UNBLOCK`: returns whether the client was waiting. With `isError` the client gets an error instead of nil.
+   */
   unblock(client: object, isError: boolean): boolean {
     const blocked = this.#blocked.get(client);
     if (blocked === undefined) return this.retrying.unblock(client, isError);
@@ -92,7 +94,9 @@ export class BlockedClients {
     return true;
   }
 
-  /** Its connection is about to end. It takes nothing more, but gets what it has been served with. */
+  /**
+   * Ends the wait of a client whose connection is about to close. The client still gets what was already popped for it.
+   */
   dismiss(client: object): void {
     const blocked = this.#blocked.get(client);
     if (blocked === undefined) this.retrying.dismiss(client);
@@ -103,12 +107,12 @@ export class BlockedClients {
     return this.#blocked.has(client) || this.retrying.isWaiting(client);
   }
 
-  /** The client's user has changed. */
+  /** Checks the permissions of a blocked client again, after its user has changed. */
   review(client: object): void {
     this.#blocked.get(client)?.request.review();
   }
 
-  /** The client has gone. What is on its way to it is gone, too, as in Redis. */
+  /** Drops a client that has disconnected. An element already popped for it is lost, as in Redis. */
   forget(client: object): void {
     const blocked = this.#blocked.get(client);
     if (blocked === undefined) return this.retrying.forget(client);
@@ -142,7 +146,7 @@ export class BlockedClients {
     else this.#giveUp(blocked, ending);
   }
 
-  /** A client for which no owner has answered hears the last refusal. */
+  /** If the timeout passes before any owner has answered, the client gets the last refusal instead of nil. */
   #giveUp(blocked: Blocked, ending: Ending): void {
     this.#leave(blocked, ending === 'timeout' && !blocked.request.hasBlocked ? 'answered' : ending);
   }

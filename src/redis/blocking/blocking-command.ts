@@ -23,12 +23,15 @@ import type { Command, Wait } from './wait.ts';
 
 export interface BlockingClient extends Pausable {
   database: number;
-  /** That of the command in hand, if it has one. */
+  /** The mark of the current command, if it has one (`common/mark.ts`). */
   mark?: Mark | undefined;
   reply(reply: Reply): void;
   defer(blocks?: boolean): Ticket;
   closeAfterReplies(): void;
-  /** The time until now does not count for the command that holds it back. Left out where commands are not timed. */
+  /**
+   * Restarts the timing of the blocking command, so that time spent blocked is not counted. Absent where commands are
+   * not timed.
+   */
   restartClock?(): void;
 }
 
@@ -36,11 +39,16 @@ export interface BlockingClient extends Pausable {
 export interface Router<C> {
   /** Sends a command behind everything that the client has sent before. The answer goes to this ticket. */
   ask(client: C, spec: CommandSpec, request: Request, ticket: Ticket): void;
-  /** Whether owners keep waiters. Left out: they do. */
+  /** Whether owners can keep blocked clients waiting. Defaults to true. */
   keepsWaiters?(): boolean;
-  /** Begins a wait at the owner, behind everything that the client has sent before. Returns what withdraws it. */
+  /**
+   * Begins a wait at the owner, after all the client's earlier commands. Returns a function that withdraws the wait.
+   */
   wait(client: C, command: Command, wait: Wait): () => void;
-  /** Refuses those of the client's commands that have not left for an owner yet. Left out where none wait for that. */
+  /**
+   * Refuses the client's commands that have not been sent to an owner yet. Absent where commands are never queued for
+   * sending.
+   */
   withdraw?(client: C): void;
 }
 
@@ -68,10 +76,10 @@ export function block<C extends { readonly connection: BlockingClient }>(
     connection.reply(timeoutMs);
     return true;
   }
-  // The command may have named its database, which is not the client's when it retries.
+  // The command may have named its own database, which is no longer the selected one at a retry.
   const send: Send = (sent, ticket) =>
     inDatabase(connection, database, () => router.ask(client, sent.spec, requestOf(sent.args), ticket));
-  // The bytes of a request are gone after this turn.
+  // Copy the arguments, since a request's bytes are valid only during this event-loop turn.
   const command = { spec, args: args.map((arg) => Buffer.from(arg)) };
   const begin: Setup['begin'] = (sent, wait) =>
     inDatabase(connection, database, () => router.wait(client, sent, wait));
@@ -79,10 +87,10 @@ export function block<C extends { readonly connection: BlockingClient }>(
   if (router.keepsWaiters?.() === false) blocked.retrying.begin(request);
   else blocked.begin(request);
   if (!blocked.isWaiting(connection)) return true;
-  // Not before now: the connection may be about to end, and then says so at once.
+  // Registered only after the wait has begun, because a connection that is already closing calls back at once.
   connection.holdBack((hasHungUp) => {
     blocked.dismiss(connection);
-    // An attempt is in flight. If that took an element much later, nobody might be there to get it.
+    // An attempt is in flight. If it popped an element much later, the client might be gone and the element lost.
     if (hasHungUp && blocked.isWaiting(connection)) router.withdraw?.(client);
   });
   return true;
@@ -108,14 +116,14 @@ class BlockingCommand implements WaitingRequest {
   hasBlocked = false;
   readonly #spec: CommandSpec;
   readonly #rule: BlockingRule;
-  /** Also those on which it does not block. */
+  /** All keys of the command, including those on which it does not block. */
   readonly #allKeys: readonly Key[];
   readonly #send: Send;
   readonly #begin: Setup['begin'];
   readonly #denial: () => Failure | undefined;
   readonly #ticket: Ticket;
   #args: readonly Buffer[];
-  /** Undefined when it has succeeded. */
+  /** The rule's `resolve` step, while it still has to run. Cleared once it has succeeded. */
   #resolve: BlockingRule['resolve'];
   /** Gives the client the reply to its last attempt. */
   #tell: () => void = () => undefined;
@@ -151,7 +159,8 @@ class BlockingCommand implements WaitingRequest {
   ask(hear: (finding: Finding) => void, ready?: Key): void {
     this.client.restartClock?.();
     if (this.#resolve === undefined) return this.#attempt(hear, ready);
-    // A report of these queries would be taken for that of the command, and keep invalidations behind its reply (M10).
+    // These helper queries carry no mark. Their change report would be mistaken for the command's, and hold
+    // invalidations back until its reply (M10).
     const { mark } = this.client;
     this.client.mark = undefined;
     this.#resolve(this.#args, this.#query, (resolved) => {
@@ -172,7 +181,7 @@ class BlockingCommand implements WaitingRequest {
       hear(finding);
     };
     if (this.#spec.kind === 'write') return this.#waitAtOwner(heard);
-    // A read that finds something needs no number, and can be repeated whatever fails.
+    // Try a plain read first: unlike a wait it needs no sequence number, and can be repeated after any failure.
     this.ask((finding) => {
       this.hasBlocked ||= finding === 'nothing';
       if (finding !== 'nothing' || this.#isWithdrawn) heard(finding);
@@ -212,7 +221,10 @@ class BlockingCommand implements WaitingRequest {
     if (!isOver) this.#interrupt = interrupt;
   }
 
-  /** Keeps the reply for the client. Of encoded ones only errors are decoded for `hear`. */
+  /**
+   * A ticket that saves the reply for the client, and passes it to `hear`. An encoded reply is decoded only if it is an
+   * error.
+   */
   #ticketFor(hear: (reply: Reply) => void): Ticket {
     return {
       answer: (reply) => {
@@ -278,7 +290,10 @@ function findingOf(reply: Reply): Finding {
   return refusal === undefined || refusal === 'MOVED' || isLostPartition(reply.text) ? 'answer' : 'refused';
 }
 
-/** Whether it is an error that only writes get. A read has met it because it blocks by a write, and can be repeated. */
+/**
+ * Whether the reply is an error that only writes get. A blocking read gets one because its wait is sent as a write; the
+ * read can be repeated.
+ */
 const isOfWrites = (reply: Reply): boolean =>
   reply instanceof Failure && /^(?:UNCERTAIN|ABORTED) /.test(reply.text);
 

@@ -16,11 +16,11 @@ import { decodeReply } from '../protocol/scanner.ts';
 import { encodeReply } from '../protocol/writer.ts';
 
 export type Notice =
-  /** The gateway is to show that it is there. */
+  /** Asks the gateway to confirm that it is alive. */
   | { readonly kind: 'probe'; readonly partition: Partition }
   /** The owner has dropped waiters of the gateway, or could not send a delivery. */
   | { readonly kind: 'dropped'; readonly partition: Partition }
-  /** `bytes` is a list of the waiter's id and its reply. `number` 0: it is not cached. */
+  /** A delivery. `bytes` encodes a list of the waiter's id and its reply. `number` is 0 if the reply is not cached. */
   | {
       readonly kind: 'served';
       readonly partition: Partition;
@@ -39,7 +39,7 @@ export function encodeNotice(notice: Notice): Buffer {
   return raw;
 }
 
-/** Undefined if it is none that this version knows. */
+/** Returns undefined for a notice that this version does not know. */
 export function decodeNotice(raw: Buffer): Notice | undefined {
   const words: Reply = decodeReply(raw);
   const [word, index, number, bytes] = isList(words) ? words : [];

@@ -1,5 +1,5 @@
 /**
- * The rows of BLPOP and its relatives. At the owner each does what another command does, at once:
+ * The command table rows of BLPOP and its relatives. At the owner, each runs as its non-blocking equivalent:
  *
  *     BLPOP a b 5               LMPOP 2 a b LEFT           [a, [x]] ─► [a, x]
  *     BLMPOP 5 2 a b LEFT       LMPOP 2 a b LEFT
@@ -37,7 +37,7 @@ const LMOVE: Pop = { run: lmove, event: lmoveEvent, type: 'list' };
 interface Syntax {
   /** The arguments of the command that does not block. */
   readonly plain: (args: Args) => Args;
-  /** Below 0: counted from the end. */
+  /** The index of the timeout argument. A negative index counts from the end. */
   readonly timeoutAt: number;
   /** Whether the one element that was taken stands beside its key in the reply. */
   readonly isFlat: boolean;
@@ -87,12 +87,14 @@ const moving: Syntax = {
   isFlat: false,
   rule: {
     keys: (keys) => keys.slice(0, 1),
-    // The destination must be in the same partition, but may exist. So the source counts twice.
+    // The destination is named so that its partition is checked, but it may exist. The source is named twice, so a
+    // count above 1 means that the source exists.
     probe: (keys, query, hear) =>
       query('exists', [...keys.slice(0, 1), ...keys].map(keyBytes), (count) =>
         hear(typeof count === 'number' ? count <= 1 : undefined),
       ),
-    // A client stays blocked if its source has become something else, but hears that an element cannot be moved.
+    // A client stays blocked if the source now has another type, but gets the error if the destination has the wrong
+    // type.
     onWrongType(keys, query, hear) {
       const [source = EMPTY, destination = EMPTY] = keys.map(keyBytes);
       query('llen', [source], (length) => {
@@ -103,7 +105,7 @@ const moving: Syntax = {
   },
 };
 
-/** After these events a key has less than before, or the same. */
+/** The keyspace events that never add elements to a key. */
 const ADDS_NOTHING: ReadonlySet<string> = new Set(
   `del expired expire persist rename_from move_from lpop rpop lrem lset ltrim
    zpopmin zpopmax zrem zremrangebyrank zremrangebyscore zremrangebylex`.split(/\s+/),
@@ -114,7 +116,8 @@ export const mayAddElements = (events: readonly string[]): boolean =>
 
 function blocking(name: string, { run, event, type }: Pop, syntax: Syntax, summary: string): Row {
   const { plain, timeoutAt, isFlat, rule } = syntax;
-  // What is wrong with the other arguments shows without any key, and is said first. WRONGTYPE comes last.
+  // Errors in the other arguments are found by a run on empty data, and reported before an invalid timeout. WRONGTYPE
+  // comes last.
   const timeout = (args: Args): number | Failure => {
     const checked = run(plain(args), new WriteSet(nowhere(stamp(0))));
     return checked instanceof Failure ? checked : timeoutOf(args.at(timeoutAt));

@@ -1,37 +1,39 @@
-/** A client's blocking command, as those see it that keep its time (`blocked-clients.ts`, `retrying-clients.ts`). */
+/** The interface through which `blocked-clients.ts` and `retrying-clients.ts` drive a client's blocking command. */
 import type { Key } from '../../common/ids.ts';
 
 /**
- * What a question has brought. `answer`: an element, or an error that the client must hear. `refused`: nothing was done, and
- * it may go better later.
+ * The result of one attempt at the owner. `answer`: an element, or an error for the client. `refused`: nothing was
+ * done, and a later attempt may succeed.
  */
 export type Finding = 'answer' | 'nothing' | 'other-type' | 'refused';
 
-/** `answered`: by the reply to its last question. `dismissed`: it gets no answer, and its connection ends. */
+/**
+ * How a blocking command ends. `answered`: with the reply to its last attempt. `dismissed`: without a reply, and the
+ * connection closes.
+ */
 export type Ending = 'answered' | 'timeout' | 'unblocked' | 'dismissed';
 
 export type Group = string | object;
 
 export interface BlockedRequest {
-  /** Whose it is. */
   readonly client: object;
   readonly keys: readonly Key[];
   /** Requests of one group compete for the same elements, so they find the same keys empty. */
   readonly group: Group;
-  /** Whether the deletion of a key ends its wait. */
+  /** Whether the deletion of one of the keys ends the wait. */
   readonly endsWithKey: boolean;
-  /** 0: for ever. */
+  /** 0 means no timeout. */
   readonly timeoutMs: number;
-  /** Its keys count as changed this often while it is blocked. */
+  /** If set, the blocked command is retried at this interval, as if its keys had changed. */
   readonly retryMs?: number | undefined;
   /** Whether a key may be ready after these keyspace events. */
   readonly isWokenBy: (events: readonly string[]) => boolean;
   /** Asks the owner once. `ready`: the key for which a blocked client was woken. */
   ask(hear: (finding: Finding) => void, ready?: Key): void;
-  /** Asks whether any of its keys exists, and takes nothing. `isEmpty` is undefined if the owner did not say. */
+  /** Asks whether any of the keys exists, without popping anything. `isEmpty` is undefined if the owner did not say. */
   probe(hear: (isEmpty: boolean | undefined) => void): void;
   end(ending: Ending): void;
 }
 
-/** After a refusal, such as while a partition changes hands. */
+/** The delay before a refused attempt is retried, for example while a partition changes owner. */
 export const PAUSE_MS = 500;

@@ -7,16 +7,17 @@
  *
  *     a key gets something ─► a round: the first blocked client asks, then 2, 4, 8 … together, until one finds nothing
  *
- * The owner only ever does what LPOP would, as a write like any other: so no element is lost or given twice, whatever dies
- * (protocol, E1 to E10). The server that has the client's connection does the waiting. It hears of changed keys when they are
- * committed, as for client-side caching. Clients blocked at another server are asked for at the same time, and may be faster.
- * This file knows no commands and no replies: `blocking-command.ts` does.
+ * The owner only runs the equivalent of LPOP, as an ordinary write, so no failure loses an element or delivers it twice
+ * (protocol, E1 to E10). The server that has the client's connection does the waiting. It learns of changed keys when
+ * they are committed, as for client-side caching. Other servers retry for their clients at the same time, and may be
+ * faster. Commands and replies are handled by `blocking-command.ts`.
  *
  * Invariants
- *   1. A client is blocked only after an owner has found nothing for it since it came. No other is told that its time is over.
- *   2. After a change of a key, a round is due there until one that began later has found nothing.
- *   3. A key has one round at a time, of those who came first. They ask in their order, which the way to the owner keeps.
- *   4. A client whose question may take an element does not leave before the answer, unless its connection has closed.
+ *   1. A client is blocked only after an owner has found nothing for its command. Only such a client can time out.
+ *   2. After a key changes, a round stays due for it until a round that began after the change has found nothing.
+ *   3. A key has one round at a time, made of the longest-waiting clients. Their attempts reach the owner in that
+ *      order.
+ *   4. A client whose attempt may pop an element does not leave before the reply, unless its connection has closed.
  */
 import type { Key } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
@@ -29,14 +30,14 @@ import { afterTimeout } from './timeout.ts';
 interface Waiter {
   readonly request: BlockedRequest;
   readonly queues: readonly Queue[];
-  /** Whether the owner has found nothing for it. Until then it is a newcomer. */
+  /** Whether the owner has found nothing for this client. Until then the client is a *newcomer*. */
   isBlocked: boolean;
   isAsking: boolean;
-  /** A newcomer whose question was refused, until it asks again. */
+  /** Whether this is a newcomer whose attempt was refused, and has not been retried yet. */
   isRefused: boolean;
-  /** Its time is over. */
+  /** Whether the timeout has passed. */
   isOver: boolean;
-  /** How it ends, unless its open question brings an answer. */
+  /** How the request will end, unless the attempt in flight brings an answer. */
   ending: Ending | undefined;
   stopClock: () => void;
 }
@@ -45,30 +46,34 @@ interface Waiter {
 interface Queue {
   readonly key: Key;
   readonly isWokenBy: BlockedRequest['isWokenBy'];
-  /** In the order in which they came. */
+  /** The clients, in order of arrival. */
   readonly waiters: Set<Waiter>;
-  /** How many of them are blocked. */
+  /** How many of the waiters are blocked, as opposed to newcomers. */
   blocked: number;
-  /** How many ask in the next round; 0: the key has nothing. */
+  /** How many clients retry in the next round; 0 if the key is empty. */
   due: number;
   /** How many rounds have begun. */
   rounds: number;
   isInRound: boolean;
   /**
-   * Newcomers who have seen something here, and blocked clients whose time is over while there may be something. They go on
-   * when the round with this number, or a later one, has not served all its clients, or when nobody is blocked any more.
+   * Clients that await the outcome of a round, each with that round's number: newcomers whose probe found data, and
+   * blocked clients that timed out while the key may have data. They proceed when that round or a later one fails to
+   * serve all its clients, or when no client is blocked any more.
    */
   readonly undecided: Map<Waiter, number>;
 }
 
-/** As many commands as a server takes at a time. Larger rounds would only keep other clients waiting. */
+/**
+ * The maximum size of a round: as many commands as a server takes at a time. Larger rounds would only delay other
+ * clients.
+ */
 const ROUND_MAX = 1_024;
 
 export class RetryingClients {
-  /** Hears the keys of each request, before its first attempt. */
+  /** Called with the keys of each request, before its first attempt. */
   onKeys: (keys: readonly Key[]) => void = () => undefined;
   readonly #clock: Pick<Clock, 'after'>;
-  /** By key and group. */
+  /** The queues of waiting clients, by key and group. */
   readonly #queues = new KeyMap<Map<Group, Queue>>();
   readonly #waiters = new Map<object, Waiter>();
 
@@ -80,7 +85,7 @@ export class RetryingClients {
     return this.#waiters.size;
   }
 
-  /** A client sends one command at a time that waits. */
+  /** Starts a blocking command. Each client has at most one at a time. */
   begin(request: BlockedRequest): void {
     const waiter: Waiter = {
       request,
@@ -100,7 +105,7 @@ export class RetryingClients {
     this.#enter(waiter);
   }
 
-  /** Those on which clients are blocked. */
+  /** The keys on which clients are blocked. */
   keys(): Iterable<Key> {
     return this.#queues.keys();
   }
@@ -123,13 +128,15 @@ export class RetryingClients {
     for (const queue of woken) this.#serve(queue);
   }
 
-  /** Changes of these keys may have been missed. */
+  /** Retries the clients that are blocked on these keys, because changes may have been missed. */
   wake(keys: readonly Key[] = [...this.keys()]): void {
     for (const queue of keys.flatMap((key) => [...(this.#queues.get(key)?.values() ?? [])]))
       this.#wake(queue);
   }
 
-  /** `CLIENT UNBLOCK`: returns whether the client was waiting. `isError`: it is told so. */
+  /**
+   * `CLIENT UNBLOCK`: returns whether the client was waiting. With `isError` the client gets an error instead of nil.
+   */
   unblock(client: object, isError: boolean): boolean {
     const waiter = this.#waiters.get(client);
     if (waiter === undefined) return false;
@@ -138,7 +145,10 @@ export class RetryingClients {
     return true;
   }
 
-  /** Its connection is about to end. It takes nothing more, but gets what its open question brings. */
+  /**
+   * Ends the wait of a client whose connection is about to close. The client still gets the result of an attempt in
+   * flight.
+   */
   dismiss(client: object): void {
     const waiter = this.#waiters.get(client);
     if (waiter !== undefined) this.#end(waiter, 'dismissed');
@@ -148,7 +158,7 @@ export class RetryingClients {
     return this.#waiters.has(client);
   }
 
-  /** The client has gone. What is on its way to it is gone, too, as in Redis. */
+  /** Drops a client that has disconnected. An element already popped for it is lost, as in Redis. */
   forget(client: object): void {
     const waiter = this.#waiters.get(client);
     if (waiter !== undefined) this.#leave(waiter, undefined);
@@ -182,7 +192,10 @@ export class RetryingClients {
     return this.#waiters.get(waiter.request.client) === waiter;
   }
 
-  /** A newcomer must not take what has come for blocked clients, though this server may not have heard of it yet. */
+  /**
+   * Admits a newcomer. It must not pop an element that is due to blocked clients, even one that this server has not
+   * heard of yet.
+   */
   #enter(waiter: Waiter): void {
     if (!waiter.queues.some(hasBlocked)) return this.#askFirst(waiter);
     waiter.request.probe((isEmpty) => {
@@ -226,7 +239,9 @@ export class RetryingClients {
     this.#retryLater(waiter);
   }
 
-  /** Only the first of a queue wakes it, since the others would find the same. */
+  /**
+   * Schedules the periodic retry. Only a queue's first client triggers it, since the others would get the same result.
+   */
   #retryLater(waiter: Waiter): void {
     const { retryMs } = waiter.request;
     if (retryMs === undefined) return;
@@ -281,7 +296,7 @@ export class RetryingClients {
     this.#serve(queue);
   }
 
-  /** Lets those go on who have waited for this round or an earlier one. */
+  /** Resumes the undecided clients that were waiting for this round or an earlier one. */
   #decide(queue: Queue, finding: Finding, round: number): void {
     const decided = [...queue.undecided].flatMap(([waiter, awaited]) => (awaited <= round ? [waiter] : []));
     for (const waiter of decided) queue.undecided.delete(waiter);
@@ -294,7 +309,7 @@ export class RetryingClients {
     }
   }
 
-  /** What a newcomer has seen is gone from the keys at which others are blocked. */
+  /** Resumes a newcomer after the data that its probe saw is gone from the keys on which others are blocked. */
   #lookAgain(waiter: Waiter): void {
     if (waiter.queues.length === 1) this.#block(waiter);
     // Several keys must be found empty at the same moment.
@@ -302,7 +317,10 @@ export class RetryingClients {
     else this.#askFirst(waiter);
   }
 
-  /** A blocked client stays while its keys may have something for it, and a newcomer until the owner has said anything. */
+  /**
+   * Handles a timeout. A blocked client still waits while its keys may have data for it, and a newcomer until the owner
+   * has replied.
+   */
   #onTimeOver(waiter: Waiter): void {
     if (waiter.isOver) return;
     waiter.isOver = true;
@@ -315,7 +333,7 @@ export class RetryingClients {
     if (!isUndecided(waiter)) this.#end(waiter, waiter.ending ?? 'timeout');
   }
 
-  /** An answer that is on its way may still bring something. */
+  /** Ends the wait, but only after an attempt in flight has returned, since that may bring an element. */
   #end(waiter: Waiter, ending: Ending): void {
     if (waiter.ending !== 'dismissed') waiter.ending = ending;
     if (!waiter.isAsking) this.#leave(waiter, ending);
@@ -342,7 +360,7 @@ const hasBlocked = ({ blocked }: Queue): boolean => blocked > 0;
 
 const isUndecided = (waiter: Waiter): boolean => waiter.queues.some(({ undecided }) => undecided.has(waiter));
 
-/** Nobody overtakes a client that is asking for another of its keys. */
+/** The clients of the next round. Nobody overtakes a client that has an attempt in flight for another of its keys. */
 function nextRoundOf({ waiters, blocked, due }: Queue): readonly Waiter[] {
   const size = Math.min(due, blocked, ROUND_MAX);
   const round: Waiter[] = [];

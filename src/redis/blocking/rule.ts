@@ -1,5 +1,5 @@
 /**
- * How a command blocks, and whom a change of a key wakes. A command's row says it, and nothing else knows the command:
+ * How a command blocks, and which clients a change of a key wakes. All of this is declared in the command's row:
  *
  *     write('blpop', blpop, '…', { blocks: { timeout: (args) => timeoutOf(args.at(-1)), type: 'list', wakes: 'first', isWokenBy } })
  *
@@ -16,17 +16,26 @@ type Args = readonly Buffer[];
 export type Query = (name: string, args: Args, hear: (reply: Reply) => void) => void;
 
 export interface BlockingRule {
-  /** In milliseconds; 0: for ever. Undefined: this call does not block, as XREAD without BLOCK. An error is the reply. */
+  /**
+   * The timeout in milliseconds (0 for none), or the error to reply with. Undefined if this call does not block, like
+   * XREAD without BLOCK.
+   */
   readonly timeout: (args: Args) => number | Failure | undefined;
-  /** Those of its keys on which it blocks. By default, all. */
+  /** Selects the keys on which the command blocks. By default, all its keys. */
   readonly keys?: (keys: readonly Key[]) => readonly Key[];
   /** A key is ready only if it has this type. */
   readonly type: 'list' | 'zset' | 'stream';
   /** The command also runs again if the key is gone, or has another type. */
   readonly endsWithKey?: true;
-  /** `first`: it takes what it finds, so clients are served in the order in which they came. `all`: each is asked for. */
+  /**
+   * Which clients a change wakes. `first`: the command consumes data, so clients are served in order of arrival. `all`:
+   * every client retries.
+   */
   readonly wakes: 'first' | 'all';
-  /** With `first`, clients with the same queue compete for the same elements of a key. By default, all of one type. */
+  /**
+   * With `first`, clients with the same queue name compete for a key's elements. By default, all commands of a data
+   * type share a queue.
+   */
   readonly queue?: (args: Args) => string;
   /** Whether a key may be ready after these keyspace events. The same for all commands of a queue. */
   readonly isWokenBy: (events: readonly string[]) => boolean;
@@ -34,13 +43,16 @@ export interface BlockingRule {
   readonly retryMs?: (args: Args) => number | undefined;
   /** Replaces arguments whose meaning would change while the client is blocked, as `$` in XREAD. It runs before the first attempt. */
   readonly resolve?: (args: Args, query: Query, then: (resolved: Args | Failure) => void) => void;
-  /** The command that is sent when this key may be ready. By default, the same again. */
+  /** The command to send when this key may be ready. By default, the original command. */
   readonly retry?: (args: Args, ready: Key) => Args;
   /**
-   * Finds out whether there is nothing for the command, and takes nothing; undefined if the owner did not say. With it, a new
-   * client does not overtake blocked ones. Without it, every new client makes an attempt.
+   * Checks, without popping, whether the command would find nothing; `isEmpty` is undefined if the owner did not say.
+   * This keeps a new client from overtaking blocked ones. Without a probe, every new client makes an attempt.
    */
   readonly probe?: (keys: readonly Key[], query: Query, hear: (isEmpty: boolean | undefined) => void) => void;
-  /** A retry has met WRONGTYPE. With `other-type` the client stays blocked. By default, the error is its reply. */
+  /**
+   * Called when a retry gets WRONGTYPE. The finding `other-type` keeps the client blocked. By default, the client gets
+   * the error.
+   */
   readonly onWrongType?: (keys: readonly Key[], query: Query, hear: (finding: Finding) => void) => void;
 }

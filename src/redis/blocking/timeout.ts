@@ -11,7 +11,7 @@ const outOfRange = new Failure('ERR timeout is out of range');
 /** Redis counts milliseconds in a signed integer of 64 bits. */
 const MS_MAX = 2 ** 63;
 
-/** Of an argument in seconds. In milliseconds; 0: for ever. */
+/** Parses a timeout given in seconds, and returns milliseconds. 0 means no timeout. */
 export function timeoutOf(word: Buffer = EMPTY): number | Failure {
   const text = word.toString('latin1');
   const found = longDoubleOf(word);
@@ -22,10 +22,10 @@ export function timeoutOf(word: Buffer = EMPTY): number | Failure {
   return ms < 0 ? negative : Math.abs(ms);
 }
 
-/** Timers of Node end at once if they are set for longer: that is 24 days. */
+/** The longest delay of a Node timer, 24 days. With a longer one it fires at once. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-/** A timer of any length. Returns what cancels it. */
+/** Starts a timer of any length. Returns a function that cancels it. */
 export function afterTimeout(clock: Pick<Clock, 'after'>, ms: number, then: () => void): () => void {
   let cancel = clock.after(Math.min(ms, TIMER_MS_MAX), () => {
     if (ms > TIMER_MS_MAX) cancel = afterTimeout(clock, ms - TIMER_MS_MAX, then);

@@ -1,4 +1,4 @@
-/** What a server with a blocked client hands to the way to the owner, and what comes back. */
+/** What a server passes to its router to make a blocked client wait at the owner, and how the results come back. */
 import type { CommandSpec } from '../commands/registry.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import { decodeReply } from '../protocol/scanner.ts';
@@ -10,7 +10,10 @@ export interface Command {
 
 /** One wait of a blocked client at the owner. */
 export interface Wait {
-  /** What an owner has told `blocked` before; 0 if none has. It keeps the client's place in the order. */
+  /**
+   * When the client first blocked, as an owner reported through `blocked`; 0 if none has. Preserves the client's place
+   * in the queue.
+   */
   readonly since: number;
   blocked(since: number): void;
   /** Gets the command's reply; or nil if the wait has ended, and has taken nothing. */
