@@ -26,7 +26,7 @@ import { isWord } from './parse/word.ts';
 
 export interface Checked {
   readonly spec: CommandSpec;
-  /** It needs the feature `large-values`. */
+  /** Set if the command needs the feature `large-values`. */
   readonly isLarge?: true;
 }
 
@@ -39,7 +39,7 @@ export function checkCommand(args: readonly Buffer[]): Checked | Failure {
   return checkSubcommand(spec, args) ?? checkArity(spec, args) ?? checkSizes(spec, args);
 }
 
-/** The same at a server, which may not take large values yet. */
+/** Like `checkCommand`, but also refuses large values if the server does not accept them yet. */
 export function checkCommandAt(
   server: { takesLargeValues?(): boolean },
   args: readonly Buffer[],
@@ -108,10 +108,11 @@ function wordsOfKeys(spec: CommandSpec, args: readonly Buffer[]): readonly Buffe
   return found;
 }
 
-/** The arguments that are keys. Those that are missing, or whose number makes no sense, are for the function to refuse. */
+/** The arguments that are keys. Missing keys or an invalid key count are left for the command's function to refuse. */
 export function foundBy(search: KeySearch, args: readonly Buffer[]): readonly Buffer[] {
   const { flags, from, isCounted, step } = search;
-  // Only a destination is named where Redis cannot say it. Other such keys are those that patterns of SORT find.
+  // Redis gives no position for these keys. Only a destination is among the arguments; the other keys come from SORT's
+  // patterns.
   if (from === 0) {
     const destination = flags.includes('update') ? destinationIn(args) : undefined;
     return destination === undefined ? [] : [destination];
@@ -122,7 +123,7 @@ export function foundBy(search: KeySearch, args: readonly Buffer[]): readonly Bu
   return step === 1 ? found : found.filter((_, index) => index % step === 0);
 }
 
-/** 0 if there is none. */
+/** The index of the argument at which the keys begin; 0 if there are none. */
 function startOf({ word, from }: KeySearch, args: readonly Buffer[]): number {
   if (word === undefined) return from === KEY_AT && isLeftEmpty(args) ? 0 : from;
   const wanted = word.toLowerCase();
@@ -132,7 +133,7 @@ function startOf({ word, from }: KeySearch, args: readonly Buffer[]): number {
   return 1 + args.findIndex((arg, place) => place >= from && isWord(arg, wanted));
 }
 
-/** With KEYS, the place for the one key of a MIGRATE is empty. */
+/** Whether this is a MIGRATE with the KEYS option, whose single-key argument is empty. */
 const isLeftEmpty = (args: readonly Buffer[]): boolean =>
   args[KEY_AT]?.length === 0 && isWord(args[0] ?? EMPTY, 'migrate') && firstMigratedIn(args) > 0;
 

@@ -14,7 +14,7 @@ import { commandOf } from './registry.ts';
 /** The real name of each command that was renamed, with its new one; empty if it is disabled. In lower case, a character for each byte. */
 export type Renames = readonly (readonly [real: string, name: string])[];
 
-/** They travel as one word of a greeting, which may have 16 KiB. */
+/** The maximum size of all renames. They are sent as one argument of a gateway's greeting, which may have 16 KiB. */
 const WORD_BYTES_MAX = 16_000;
 
 const WORD_START = 'names=';
@@ -29,7 +29,9 @@ export class CommandNames {
   readonly renames: Renames;
   /** Whether the fast path may go by the names that it finds in a client's bytes. */
   readonly arePlainOnesReal: boolean;
-  /** The real name, by each name whose meaning has changed. Undefined if it means nothing. */
+  /**
+   * Maps each name whose meaning has changed to the real command name, or to undefined if it no longer names a command.
+   */
   readonly #meanings: ReadonlyMap<string, Buffer | undefined>;
   readonly #nameOf: ReadonlyMap<string, string>;
   readonly #longest: number;
@@ -45,7 +47,7 @@ export class CommandNames {
     this.arePlainOnesReal = !renames.some(([real]) => mayBePlain(real));
   }
 
-  /** What `word` has made; no renames for any other word. */
+  /** Decodes the renames that the `words` getter encoded. All other words are ignored. */
   static among(words: readonly Buffer[]): CommandNames {
     const word = words.map((one) => one.toString('latin1')).find((one) => one.startsWith(WORD_START));
     const pairs = word?.slice(WORD_START.length).split(',') ?? [];
@@ -61,7 +63,7 @@ export class CommandNames {
     return this.#longest === 0;
   }
 
-  /** For the greeting of a gateway: one word, or none if nothing is renamed. */
+  /** The renames, encoded for a gateway's greeting: one word, or none if nothing is renamed. */
   get words(): readonly string[] {
     const pairs = this.renames.map(
       ([real, name]) => `${real}=${Buffer.from(name, 'latin1').toString('hex')}`,
@@ -87,14 +89,17 @@ export class CommandNames {
     return isCommand(real) ? real : undefined;
   }
 
-  /** The same bytes unless their meaning has changed. Undefined if they are the real name of a command that has lost it. */
+  /**
+   * Translates a name that a client sent to the real name. Undefined for the original name of a renamed or disabled
+   * command.
+   */
   realNameOf(name: Buffer): Buffer | undefined {
     if (this.areReal || name.length > this.#longest) return name;
     const lower = lowerCase(name);
     return this.#meanings.has(lower) ? this.#meanings.get(lower) : name;
   }
 
-  /** The same for a whole command, which `PIAZZA ONCE …` and the like may wrap. */
+  /** Applies `realNameOf` to a whole command, even one wrapped in `PIAZZA ONCE …` or the like. */
   realOf(args: readonly Buffer[]): readonly Buffer[] | undefined {
     if (this.areReal) return args;
     const at = innermostAt(args);
@@ -110,7 +115,7 @@ export class CommandNames {
     return this.#nameOf.get(real) ?? real;
   }
 
-  /** Whether a command has lost its real name, for another one or none. */
+  /** Whether the command was renamed or disabled. */
   isHidden(real: string): boolean {
     return this.#nameOf.has(real);
   }

@@ -3,18 +3,22 @@
  *
  *     first * middle * middle * last
  *
- * The first and the last have their fixed positions, and each other part is taken where it occurs first. So the text is read
- * once. Only a middle part with `?` or a class costs more for each character: a step for every 32 of its places.
+ * The first and last parts have fixed positions, and each middle part is matched at its first occurrence. So the text
+ * is read once. Only a middle part with `?` or a class costs more per character: one step for every 32 of its *places*,
+ * each of which matches one character.
  */
 import { noteProgress } from '../../common/progress.ts';
 import { afterOne, endOfClass } from './glob-places.ts';
 
-/** The code of a literal character, or a test of a code. */
+/** Matches one character: either a literal character code, or a predicate on the code. */
 type Place = number | ((code: number) => boolean);
 
 type Part = readonly Place[];
 
-/** The position behind the first occurrence of a part from this position on; undefined if there is none. */
+/**
+ * Finds a part's first occurrence at or after `from`. Returns the position just after it, or undefined if there is
+ * none.
+ */
 type Search = (text: string, from: number) => number | undefined;
 
 const WORD_BITS = 32;
@@ -22,9 +26,9 @@ const WORD_BITS = 32;
 export class CompiledGlob {
   readonly #first: Part;
   readonly #middle: readonly Part[];
-  /** Undefined without a star. */
+  /** Undefined if the pattern has no star. */
   readonly #last: Part | undefined;
-  /** Of the middle parts, as far as texts have needed them. */
+  /** The search functions of the middle parts, built on first use. */
   readonly #searches: Search[] = [];
 
   constructor(pattern: string) {
@@ -79,7 +83,7 @@ function endOfPlace(pattern: string, at: number): number {
 
 const isAny = (): boolean => true;
 
-/** The class is read once for each different character. */
+/** A predicate for the character class at this position. The result is cached for each character. */
 function classAt(pattern: string, at: number): Place {
   let known: Map<number, boolean> | undefined;
   return (code) => {
@@ -100,7 +104,7 @@ function fits(place: Place, code: number): boolean {
 const isAt = (part: Part, text: string, at: number): boolean =>
   part.every((place, index) => fits(place, text.charCodeAt(at + index)));
 
-/** The algorithm of Knuth, Morris and Pratt. `indexOf` can take part × text. */
+/** Knuth-Morris-Pratt search, because `indexOf` can take O(part × text) time. */
 function literalSearch(part: Part): Search {
   /** For each number of matched places, how many of them still match after a mismatch. */
   const fallbacks = [0, 0];
@@ -139,7 +143,7 @@ function wildSearch(part: Part): Search {
 
 const wordsFor = (part: Part): Int32Array => new Int32Array(Math.ceil(part.length / WORD_BITS));
 
-/** Has the bits of the places that this character fits. */
+/** A bit mask of the places that this character matches. */
 function maskOf(part: Part, code: number): Int32Array {
   const mask = wordsFor(part);
   for (const [index, place] of part.entries()) {
@@ -149,7 +153,7 @@ function maskOf(part: Part, code: number): Int32Array {
   return mask;
 }
 
-/** Each attempt goes on by one place, and a new one begins. Those stay that the mask allows. */
+/** Advances every partial match by one place, starts a new one, and keeps only the matches that the mask allows. */
 function shift(matched: Int32Array, mask: Int32Array): void {
   noteProgress();
   let carry = 1;

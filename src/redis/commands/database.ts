@@ -5,10 +5,10 @@ import type { View } from '../../common/view.ts';
 import { notAnInteger, noView } from './errors.ts';
 import { integerOf } from './parse/integer.ts';
 
-/** As many as Redis has by default. */
+/** The default number of databases, as in Redis. */
 export const DATABASES_PRESET = 16;
 
-/** How many there are while servers of the version before, which know none, may hold the data. */
+/** Stands in for the number of databases while older servers, which do not support databases, may hold the data. */
 const NOT_YET = 0;
 
 const outOfRange = new Failure('ERR DB index is out of range');
@@ -35,7 +35,7 @@ export function databaseFrom(argument: Buffer, count: number | undefined): numbe
   return index > 0 && index < count ? Number(index) : outOfRange;
 }
 
-/** Lets it happen as if the client had selected that database. */
+/** Runs `happen` as if the client had selected `database`. */
 export function inDatabase<T>(connection: { database: number }, database: number, happen: () => T): T {
   const own = connection.database;
   connection.database = database;

@@ -61,7 +61,7 @@ export function unknownCommand(args: readonly Buffer[]): Failure {
   return advice === undefined ? neverHeardOf(args) : echoing(`ERR unknown command '${name}': ${advice}`);
 }
 
-/** The same without advice. */
+/** The unknown-command error of Redis, without advice on what to use instead. */
 export function neverHeardOf(args: readonly Buffer[]): Failure {
   const name = textOf(args[0]).slice(0, SHOWN_BYTES_MAX);
   let shown = '';
@@ -85,7 +85,7 @@ export function unknownSubcommand(args: readonly Buffer[]): Failure {
 export function textOf(bytes: Buffer | undefined): string {
   if (bytes === undefined) return '';
   const end = bytes.indexOf(0);
-  // A payload may be longer than any string.
+  // The length is capped, since a RESTORE payload may exceed the longest JavaScript string.
   return bytes.toString('utf8', 0, Math.min(VALUE_BYTES_MAX, end === -1 ? bytes.length : end));
 }
 

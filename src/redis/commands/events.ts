@@ -15,7 +15,7 @@ export const expired = ({ key }: Effect): KeyChange => ({ key, events: EXPIRED }
 
 const EMPTIED: readonly string[] = ['hexpired', 'del'];
 
-/** The same for a hash whose last field has expired. */
+/** The change of a hash that was deleted because its last field had expired. */
 export const emptied = ({ key }: Effect): KeyChange => ({ key, events: EMPTIED });
 
 export const evicted = ({ key }: Effect): KeyChange => ({ key, events: EVICTED });

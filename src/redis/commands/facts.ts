@@ -16,23 +16,26 @@ import { redisFacts } from './redis-facts.ts';
 
 /** Where a command has keys, and what it does to them. */
 export interface KeySearch {
-  /** In the words of Redis: `RO access`. */
+  /** The access flags, as Redis names them: `RO access`. */
   readonly flags: readonly string[];
   /** The keys begin after this word. Undefined if they begin at `from`. */
   readonly word: string | undefined;
-  /** The first argument to look at; negative: counted from the end, and looked for backwards. 0 if nobody can say. */
+  /**
+   * The first argument to look at. A negative index counts from the end, and the search goes backwards. 0 if the
+   * position is unknown.
+   */
   readonly from: number;
   /** Whether the first argument is the number of keys. They come after it. */
   readonly isCounted: boolean;
   /** The last key, counted from the first one or, if negative, from the end. */
   readonly last: number;
   readonly step: number;
-  /** 2: only the first half of the arguments are keys. */
+  /** If 2, only the first half of the arguments are keys. */
   readonly limit: number;
 }
 
 export interface Facts {
-  /** In lower case; that of a subcommand is like `client|id`. */
+  /** The name in lower case. A subcommand is named like `client|id`. */
   readonly name: string;
   /** The number of arguments, the name included; negative: at least that many. */
   readonly arity: number;
@@ -43,7 +46,7 @@ export interface Facts {
   /** The access-control categories of Redis, each with its `@`. */
   readonly categories: readonly string[];
   readonly keys: readonly KeySearch[];
-  /** The position of the key, if there is always one, and always there; otherwise 0. */
+  /** The position of the key, if the command always has exactly one at a fixed position; otherwise 0. */
   readonly onlyKey: number;
   /** How clients should send the command in a cluster, and what to expect of the replies. */
   readonly tips: readonly string[];
@@ -125,7 +128,7 @@ sentinel|slaves 3 server 2.8.0 loading stale no_auth @slow
 xrestore -4 stream 0.1.0 write denyoom @write @stream @slow @dangerous 1=RW,update
 `;
 
-/** By the names of commands and subcommands. */
+/** The facts of every command and subcommand, by name. */
 export const facts: ReadonlyMap<string, Facts> = new Map(
   (redisFacts + ourFacts)
     .trim()

@@ -8,7 +8,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { CompiledGlob } from './compiled-glob.ts';
 import { afterOne } from './glob-places.ts';
 
-/** These take longer than compiling a short pattern does. */
+/** The step limit for uncompiled matching. Beyond it, compiling a short pattern is cheaper. */
 const STEPS_MAX = 1_024;
 
 const STAR = 0x2a;
@@ -19,22 +19,23 @@ export function matchesGlob(pattern: string, text: string): boolean {
   return matchesExactly(pattern.toLowerCase(), text.toLowerCase());
 }
 
-/** The same for keys, where case matters. */
+/** Whether the whole text matches, case-sensitively. Used for keys. */
 export function matchesExactly(pattern: string, text: string): boolean {
   return matchesInFewSteps(pattern, text) ?? new CompiledGlob(pattern).matches(text);
 }
 
-/** The same for many texts. The pattern is compiled once at most. */
+/** A case-sensitive matcher for many texts, which compiles the pattern at most once. */
 export function matcherOf(pattern: string): (text: string) => boolean {
   let compiled: CompiledGlob | undefined;
   return (text) => matchesInFewSteps(pattern, text) ?? (compiled ??= new CompiledGlob(pattern)).matches(text);
 }
 
-/** Undefined if it would take more steps. */
+/** Matches by backtracking. Returns undefined if that would take more than `STEPS_MAX` steps. */
 function matchesInFewSteps(pattern: string, text: string): boolean | undefined {
   noteProgress();
   let at = 0;
-  // Where the pattern goes on behind the last star (0: there was none), and where the text does.
+  // The backtracking point: the pattern position after the last star (0 if there was none), and the matching text
+  // position.
   let behindStar = 0;
   let behindTaken = 0;
   let index = 0;

@@ -24,9 +24,9 @@ import {
 /** What a server says about its cluster. */
 export interface Listed {
   readonly partitions: number;
-  /** Whether servers of the version before may hold the data. They know strings only, and no other type. */
+  /** Whether older servers, which support only strings, may hold the data. */
   readonly hasStringsOnly: boolean;
-  /** Whether owners keep the cursors of SCAN. Otherwise they are in the book of whoever asks. */
+  /** Whether owners keep the cursors of SCAN. Otherwise the asking server keeps them in its own `ScanBook`. */
   readonly asksOwners: boolean;
 }
 
@@ -55,13 +55,16 @@ export function scatterGatherOf(
 
 export const tooManyKeys = new Failure(`ERR too many keys for one reply of 512 MiB ${OR_LESS}: use SCAN`);
 
-/** So many questions one SCAN may always ask, if partitions or pages hold few keys. With a higher COUNT, it may ask one for each key and each partition. */
+/**
+ * The number of pages that one SCAN may always request, if partitions or pages hold few keys. With a higher COUNT, it
+ * may request one per key and one per partition.
+ */
 const QUESTIONS_MIN = 64;
 
-/** An owner gives no more in one page. */
+/** The maximum number of keys that an owner returns in one page. */
 const PAGE_COUNT_MAX = 10_000;
 
-/** No cursor that was given out is higher. Of any other only its slot counts. */
+/** The upper bound of the cursors that are issued. In a cursor that was never issued, only the slot counts. */
 const CURSORS = 2n ** 52n;
 
 /**
@@ -86,7 +89,7 @@ function* scan({ cursor: first, count, match, type }: ScanOptions, deps: Scatter
   return [Buffer.from(`${cursor ?? BEGIN_OR_END}`), found];
 }
 
-/** Servers that know strings only are asked for no type. */
+/** SCAN for older servers that support only strings, which must not be sent a TYPE option. */
 function* scanOfStrings(options: ScanOptions, deps: ScatterGatherDeps): ScatterGather {
   if ((options.type ?? 'string') !== 'string') return [Buffer.from(`${BEGIN_OR_END}`), []];
   return yield* scan({ ...options, type: undefined }, deps);
@@ -100,7 +103,7 @@ function* lookByBook(cursor: number, query: KeysQuery & Pick<ScatterGatherDeps, 
   return { keys: round.keys, seen: round.seen, cursor: place && book.note(place) };
 }
 
-/** The cursor of its first slot; undefined after the last partition. */
+/** The cursor of the next partition's first slot; undefined after the last partition. */
 function nextPartition(cursor: number, partitions: number): number | undefined {
   const next = slotsOf(partitionOf(slotOfCursor(cursor), partitions), partitions).last + 1;
   return next < SLOTS ? next : undefined;

@@ -9,7 +9,7 @@ import type { Key } from '../../common/ids.ts';
 import { LARGE_COMMAND_BYTES } from '../protocol/admission.ts';
 import type { Reply } from '../../common/reply.ts';
 
-/** Beyond this, the oldest one is forgotten. */
+/** The maximum number of keys remembered. The oldest is dropped first. */
 const KEYS_MAX = 256;
 
 export class LargeKeys {
@@ -23,7 +23,7 @@ export class LargeKeys {
     return keys.some((key) => this.#keys.has(key));
   }
 
-  /** `bytes`: of the command. */
+  /** `bytes` is the size of the command. */
   noteWrite(keys: readonly Key[], bytes: number): void {
     if (bytes <= LARGE_COMMAND_BYTES) return;
     for (const key of keys.slice(0, KEYS_MAX)) this.#keys.add(key);

@@ -1,4 +1,7 @@
-/** Values of more than 16 MiB, which servers below feature version 6 of the cluster refuse. Until then all do, so that they agree. */
+/**
+ * Detects values above 16 MiB. Older servers refuse them, so for consistency all servers do until the cluster reaches
+ * feature version 6.
+ */
 import { fault } from '../../common/fault.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { EARLIER_VALUE_BYTES_MAX, payloadBytesOf } from './limits.ts';

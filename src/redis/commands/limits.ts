@@ -14,28 +14,39 @@ export const isLongKey = (key: Key): boolean =>
 /** The longest value in bytes. Every replica holds a value in memory while it writes it. */
 export const VALUE_BYTES_MAX = 128 * 1024 * 1024;
 
-/** The same below feature version 6 of the cluster. */
+/** The longest value while the cluster is below feature version 6. */
 export const EARLIER_VALUE_BYTES_MAX = 16 * 1024 * 1024;
 
-/** What can be divided travels in parts of at most this size, which servers of every version and size take. */
+/** The maximum size of a part when data is sent in parts. Servers of every version and memory size accept it. */
 export const PART_BYTES_MAX = EARLIER_VALUE_BYTES_MAX;
 
-/** What is stored as one element may have several texts, such as an entry of a stream. One of them may be a longest value. */
+/**
+ * Adds headroom to a value limit, for an element with several strings (such as a stream entry), one of which may have
+ * the maximum size.
+ */
 export const withSpare = (valueBytes: number): number => valueBytes + (valueBytes >> 7);
 
-/** The longest string, as in Redis. Beyond `VALUE_BYTES_MAX` it is on pages. */
+/** The longest string, as in Redis. A string above `VALUE_BYTES_MAX` is stored in pages. */
 export const STRING_BYTES_MAX = 512 * 1024 * 1024;
 
-/** The most of a string or a collection that one command of this server reads, combines or restores as a whole. */
+/**
+ * The maximum size of a string or collection that one command on this server reads, combines or restores as a whole.
+ */
 export const wholeBytesMax = (): number => scaledToAmpleMemory(STRING_BYTES_MAX);
 
-/** What that may take in the log, with its pages. A frame has room for it beside the longest answer that is kept. */
+/**
+ * The log space that a value of `wholeBytesMax` may take with its pages. It fits into a frame together with the longest
+ * cached reply.
+ */
 export const wholeWrittenBytesMax = (): number => 1.25 * wholeBytesMax();
 
-/** A larger collection is kept on pages (`data/pages`). Up to this size it is cheaper to write all of it. */
+/** The largest collection stored as one record; larger ones are paged. Up to this size, rewriting it all is cheaper. */
 export const RECORD_BYTES_MAX = 4_096;
 
-/** The most elements of one record, and so of a collection while the cluster has no pages. A field and its value are two. */
+/**
+ * The maximum number of elements in one record, and so in a collection until the cluster supports pages. A field and
+ * its value count as two.
+ */
 export const ELEMENTS_MAX = 131_072;
 
 /**
@@ -44,19 +55,25 @@ export const ELEMENTS_MAX = 131_072;
  */
 export const WRITTEN_BYTES_MAX = 257 << 20;
 
-/** The same below feature version 4 of the cluster: 64 MiB, and room for keys. Servers of that time take no frame above 96 MiB. */
+/**
+ * The write limit below feature version 4 of the cluster: 64 MiB, and room for keys. Those older servers accept no
+ * frame above 96 MiB.
+ */
 export const EARLIER_WRITTEN_BYTES_MAX = 72 << 20;
 
-/** How long a value of so many bytes may be as RESTORE takes it. There, lengths and a checksum take more room. */
+/** The maximum size of the RESTORE payload for a value of this size, which adds lengths and a checksum. */
 export const payloadBytesOf = (bytes: number): number => bytes + (bytes >> 6) + 64;
 
 /** The longest argument: whatever DUMP gives. */
 export const PAYLOAD_BYTES_MAX = payloadBytesOf(STRING_BYTES_MAX);
 
-/** What a word counts for in `COSTLY_BYTES_MAX`, besides its length. */
+/** The overhead that each argument counts towards `COSTLY_BYTES_MAX`, in addition to its length. */
 export const WORD_BYTES = 64;
 
-/** The size of commands whose work grows much faster than they do: each pattern is matched with many names, or each rule read by every server. */
+/**
+ * Size limits for commands whose work grows much faster than their size: each pattern is matched against many names, or
+ * each rule is read by every server.
+ */
 export const COSTLY_BYTES_MAX: ReadonlyMap<string, number> = new Map([
   ['acl|setuser', 16 << 20],
   ...(

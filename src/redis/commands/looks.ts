@@ -1,4 +1,4 @@
-/** Adds to a command's events what it has found: the keys that it has missed, read for a cache, or made. */
+/** Adds to a command's keyspace events the keys that it missed, read for a client-side cache, or created. */
 import { type Key, keyIn } from '../../common/ids.ts';
 import { type KeyChange, READ } from '../../common/key-change.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -10,13 +10,16 @@ import type { CommandSpec } from './registry.ts';
 const KEYMISS: readonly string[] = ['keymiss'];
 const NEW: readonly string[] = ['new'];
 
-/** Redis makes the key anew for these, even if it replaces one. */
+/** Events for which Redis reports a `new` key, even if an existing key is replaced. */
 const REPLACING = /^(?:rename_to|copy_to|restore)$/;
 
-/** Redis makes the key before it says that the old one is gone. */
+/** Events on the old key, which Redis reports after the `new` event of the destination. */
 const LEAVING = /^(?:rename|move)_from$/;
 
-/** `writeSet` is the command's own, and has not been adopted yet. Scripts and transactions have the events of their parts. */
+/**
+ * `writeSet` is the command's own, not yet merged into its parent. Scripts and transactions get their events from their
+ * commands.
+ */
 export function withLooks(
   writeSet: WriteSet,
   { spec, args }: { readonly spec: CommandSpec | undefined; readonly args: readonly Buffer[] },

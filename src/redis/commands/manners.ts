@@ -5,17 +5,17 @@ import { commandOf, commands, type CommandSpec } from './registry.ts';
 
 const namesIn = (text: string): ReadonlySet<string> => new Set(text.split(' '));
 
-/** They tell something about a key without using it. */
+/** Commands that inspect a key without counting as a use of it. */
 const GLANCING = namesIn('exists type ttl pttl expiretime pexpiretime object');
 
-/** Writes that count as reads, too: of all keys that they look up, or of the first. */
+/** Writes that also count as reads of all keys that they look up. For `READING_FIRST`, only the first key counts. */
 const READING = namesIn(
   'getex getdel getset bitop pfmerge sort sinterstore sunionstore sdiffstore zinterstore zunionstore zdiffstore ' +
     'zrangestore geosearchstore georadius georadiusbymember xreadgroup xack xclaim xautoclaim hgetex',
 );
 const READING_FIRST = namesIn('copy');
 
-/** They make keys without needing more space. */
+/** Commands that create keys without needing more space. */
 const MOVING = namesIn('rename renamenx move smove');
 
 function mannerFor({ name, kind, group, grows, splits }: CommandSpec): Manner {

@@ -9,7 +9,10 @@ import { EMPTY } from '../../common/util/empty.ts';
 import { CompiledGlob } from './compiled-glob.ts';
 import { isWord } from './parse/word.ts';
 
-/** With so many, matching the longest text takes some seconds. */
+/**
+ * The maximum total length of the parts between stars that contain `?` or a class. At this limit, matching the longest
+ * text takes some seconds.
+ */
 export const WILD_PLACES_MAX = 512;
 
 /** A compiled pattern takes up to a hundred times its size. */
@@ -25,7 +28,7 @@ const from =
 const afterMatch: Finder = (args) =>
   args.filter((_, place) => place > 2 && isWord(args[place - 1] ?? EMPTY, 'match'));
 
-/** A selector may have several rules in one argument. */
+/** Finds the long patterns in ACL rules. A selector may have several rules in one argument. */
 const inRules: Finder = (args) =>
   args
     .slice(3)
@@ -50,7 +53,7 @@ const tooWild = fault(
   `between the stars of a pattern, the parts with ? or [ may stand for ${WILD_PLACES_MAX} characters in all`,
 );
 
-/** `name`: of the command, with its subcommand. */
+/** `name` is the command's name, including its subcommand. */
 export function refusalOfCostlyPatterns(name: string, args: readonly Buffer[]): Failure | undefined {
   const long = FINDERS.get(name)?.(args).filter(({ length }) => length > WILD_PLACES_MAX);
   if (long === undefined) return undefined;

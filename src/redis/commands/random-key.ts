@@ -1,8 +1,9 @@
 /**
  * RANDOMKEY: one of a sample of neighbouring keys, in a random partition that has any.
  *
- * The store cannot find its thousandth key without passing the others. So each sample begins where the last one of its partition
- * has ended, and goes round at the end. Over time every key of a partition is in as many samples, also where one slot has them all.
+ * The store cannot seek to its n-th key without passing all earlier ones. So each sample begins where the partition's
+ * last one ended, and wraps around. Over time all keys of a partition are sampled equally often, even if they are all
+ * in one slot.
  */
 import { key, type Slot, SLOTS } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
@@ -29,7 +30,7 @@ const SAMPLE_KEYS = 32;
 
 export function* randomKey(sampling: Sampling): ScatterGather {
   const { partitions, random } = sampling;
-  const drawn = Math.floor(random * SLOTS) as Slot; // It is below SLOTS, so it is a slot.
+  const drawn = Math.floor(random * SLOTS) as Slot; // Below SLOTS, so the cast is safe.
   const before = startsOf(partitions);
   const starts = [...before.splice(partitionOf(drawn, partitions)), ...before];
   for (let width = 1; starts.length > 0; width = Math.min(2 * width, TOGETHER)) {
@@ -46,12 +47,12 @@ export function* randomKey(sampling: Sampling): ScatterGather {
   return undefined;
 }
 
-/** Empty only if the partition that begins there has no key that the client may see. */
+/** Samples the partition that begins at `start`. The result is empty only if it has no key that the client may see. */
 function* sampleOf(start: ScanPosition, sampling: Sampling): Asking<readonly Buffer[]> {
   const { partitions, database, book, random } = sampling;
   const name = database * SLOTS + start.slot;
   const { first, last } = slotsOf(partitionOf(start.slot, partitions), partitions);
-  const slot = (first + (Math.floor(random * SLOTS) % (last - first + 1))) as Slot; // It is one of the partition.
+  const slot = (first + (Math.floor(random * SLOTS) % (last - first + 1))) as Slot; // In the partition's range.
   const sample = new KeyMap<Buffer>();
   let place = book.sampled.get(name) ?? { slot, after: undefined };
   let hasGoneRound = false;

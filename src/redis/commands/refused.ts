@@ -45,7 +45,7 @@ const advices: ReadonlyMap<string, string> = new Map(
   GROUPS.flatMap(([names, advice]) => names.split(/\s+/).map((name) => [name, advice] as const)),
 );
 
-/** The modules that come with Redis 8, except JSON, which is built in as a whole. */
+/** The command prefixes of the modules that come with Redis 8, except JSON, which Piazza fully supports. */
 const OF_MODULE = /^(?:bf|cf|cms|topk|tdigest|ts|ft)\./;
 export const isOfModule = (name: string): boolean => OF_MODULE.test(name);
 
@@ -53,7 +53,10 @@ const NO_MODULE = 'time series and probabilistic types other than HyperLogLog ar
 
 const NO_SEARCH = 'this command of search is not supported';
 
-/** `name`: as `psync` or `cluster|meet`, in any case. Undefined if Redis has no such command either. */
+/**
+ * What to use instead of a command such as `psync` or `cluster|meet`, ignoring case. Undefined if Redis has no such
+ * command either.
+ */
 export function adviceFor(name: string): string | undefined {
   const lower = name.toLowerCase();
   if (lower.startsWith('ft.')) return facts.has(lower) ? undefined : NO_SEARCH;

@@ -32,48 +32,49 @@ interface Reading extends Remarks {
    * How the gateway joins the replies if the keys are in several partitions: values in the order of the keys, or a sum.
    */
   readonly splits?: 'mget' | 'sum';
-  /** Its answer lists elements, and comes in parts if they are many (`types/answer-part.ts`). */
+  /** The reply lists elements, and is sent in parts if there are many (`types/answer-part.ts`). */
   readonly lists?: boolean;
-  /** Its answer looks different in RESP3, and not only if it is null: it has a map, a set, a double, or a null among others. */
+  /** The reply differs in RESP3 by more than a top-level null: it has a map, a set, a double, or a nested null. */
   readonly shaped?: boolean;
-  /** It may block its client. */
+  /** Set if the command may block its client. */
   readonly blocks?: BlockingRule;
 }
 
 /**
- * A name, or how it follows from the command and the key, as for `LMOVE a b LEFT RIGHT`: `lpop` of a, and `rpush` of b. Both
- * if they are the same key.
+ * The name of a keyspace event, or a function that derives it from the command and the key. `LMOVE a b LEFT RIGHT`
+ * gives `lpop` for a and `rpush` for b, or both if a and b are the same key.
  */
 export type EventName = string | readonly string[] | EventNamer;
 export type EventNamer = (args: readonly Buffer[], key: Key) => string | readonly string[];
 
 interface Writing extends Reading {
   /**
-   * Its answer may be all that is left of what it took away. So the answer is kept until it has arrived (protocol E10).
+   * The reply may be the only copy of data that the command removed, so it is cached until it has arrived (protocol
+   * E10).
    */
   readonly takes?: boolean;
-  /** It may need more space on the disk, although Redis does not say so. */
+  /** The command may need more disk space, although Redis does not flag it as `denyoom`. */
   readonly grows?: boolean;
   /**
    * The event in keyspace notifications when a value changes. By default, `set`. If a collection is empty then, `del` follows.
    */
   readonly event?: EventName;
-  /** The event when a key is deleted otherwise. By default, `del`. */
+  /** The event when the command deletes a key outright. By default, `del`. */
   readonly deletion?: string;
 }
 
 /** How a command on keys is evaluated. */
 export type Run =
-  /** `awaitsWrites`: it takes its place behind the uncommitted writes to its keys, whoever has sent them. */
+  /** With `awaitsWrites`, the read is ordered after all clients' uncommitted writes to its keys. */
   | { readonly kind: 'read'; readonly read: Read; readonly awaitsWrites?: true }
-  /** `takes`: its answer may be all that is left of what it took away. */
+  /** With `takes`, the reply may be the only copy of data that the command removed. */
   | { readonly kind: 'write'; readonly write: Write; readonly takes?: boolean | undefined };
 
 export interface Row extends Omit<Writing, 'takes'> {
   readonly name: string;
   readonly kind: CommandKind;
   readonly summary: string;
-  /** Undefined unless it can be a part of a write: `read`, `write`, and `ring`. */
+  /** The command's function. Only the kinds that can be part of a write have one: `read`, `write` and `ring`. */
   readonly run?: Run;
 }
 

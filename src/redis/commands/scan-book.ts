@@ -5,7 +5,8 @@
  *     slot 77, from its start         77
  *     slot 77, after key `k`          77 + 16384 × that number
  *
- * The owner of the slot keeps the book. So a scan may go on at another gateway, or in a script.
+ * The slot's owner remembers the positions, in its `ScanBook`. So a scan may continue at another gateway, or in a
+ * script.
  *
  * If a position has been forgotten, or comes from a process that has ended, SCAN goes on from the start of the slot.
  * Some keys are then returned twice, which is allowed, but none is left out. Clients that store cursors in doubles lose
@@ -22,7 +23,7 @@ export interface ScanPosition {
 /** The largest number of positions of one kind that are remembered. Beyond it the oldest is forgotten. */
 const PLACES_MAX = 10_000;
 
-/** The same for the bytes of their keys. */
+/** The maximum total size of the keys in the remembered positions of one kind. */
 const BYTES_MAX = 8 << 20;
 
 export const BEGIN_OR_END = 0;
@@ -57,7 +58,10 @@ export class ScanBook {
   /** Where the last RANDOMKEY has stopped, by database and partition (`random-key.ts`). */
   readonly sampled = new Places();
   readonly #open = new Places();
-  /** Those from which a scan has gone on. They are kept apart, so that quick scans do not drive out the position of a slow one. */
+  /**
+   * Positions from which a scan has already continued. They are kept separately, so that fast scans do not evict a slow
+   * scan's position.
+   */
   readonly #used = new Places();
   #serial: number;
 

@@ -17,10 +17,10 @@ import { partitionOf, slotOf, slotsOf } from '../../common/slot.ts';
 import { type ScanPosition, slotOfCursor } from './scan-book.ts';
 
 /**
- * `keys`: a page of a partition's keys, from a certain place on. `cursor`: the same from a cursor of the owner's book on, which also
- * gives the next one. `delete`: delete these keys, which are all in one partition.
- * `databases`: in which databases the partition has keys, and how many. `flush`: empty the partition at once, which it
- * does (1) unless another database than the named one has keys (0).
+ * A request to one partition. `keys`: a page of its keys, from a given position. `cursor`: a page from one of the
+ * owner's cursors, plus the next cursor. `delete`: delete these keys. `databases`: which databases have keys in the
+ * partition, and how many. `flush`: empty the partition at once and reply 1, or reply 0 if a database other than the
+ * named one has keys.
  */
 export type Question =
   | KeysQuestion
@@ -39,14 +39,14 @@ interface PageQuestion {
   readonly database: number;
   readonly count: number;
   readonly match: string;
-  /** Only keys of this type, in the words of TYPE. */
+  /** Lists only keys of this type, as the TYPE command names it. */
   readonly type: string | undefined;
 }
 
 export interface KeysQuestion extends PageQuestion {
   readonly kind: 'keys';
   readonly place: ScanPosition;
-  /** Also keys that have expired. */
+  /** Whether expired keys are listed, too. */
   readonly hasExpired?: boolean | undefined;
 }
 
@@ -55,7 +55,7 @@ export interface CursorQuestion extends PageQuestion {
   readonly cursor: number;
 }
 
-/** A part of such a command. */
+/** A subroutine of a scatter-gather command. */
 export type Asking<Result> = Generator<readonly Question[], Result | Failure, readonly Reply[]>;
 
 export type ScatterGather = Generator<readonly Question[], Reply, readonly Reply[]>;
@@ -72,13 +72,16 @@ interface Populated {
   readonly places: ScanPosition[];
 }
 
-/** `PIAZZA KEYSPACE`: so clients need not ask for each of thousands of databases. */
+/** `PIAZZA KEYSPACE`: lists the databases that have keys, so that clients need not query thousands of them. */
 export function* databasesWithKeys(partitions: number): ScatterGather {
   const found = yield* populated(partitions);
   return found instanceof Failure ? found : found.map(({ database }) => database).sort((a, b) => a - b);
 }
 
-/** The databases that have keys, and the beginnings of the partitions where they are. For `only` one, nobody is asked. */
+/**
+ * The databases that have keys, each with the start positions of its partitions. If `only` is given, returns that
+ * database with all partitions, without asking.
+ */
 export function* populated(partitions: number, only?: number): Asking<readonly Populated[]> {
   if (only !== undefined) return [{ database: only, places: startsOf(partitions) }];
   const found = new Map<number, ScanPosition[]>();
@@ -98,13 +101,13 @@ export function* populated(partitions: number, only?: number): Asking<readonly P
   return Array.from(found, ([database, places]) => ({ database, places }));
 }
 
-/** Of `[database, keys]`. Slaves of the version before name only the database. */
+/** Extracts the database from `[database, keys]`. Older slaves send only the database. */
 const databaseOf = (one: Reply): number => Number(Array.isArray(one) ? one[0] : one);
 
 /** The beginning of each partition. */
 export const startsOf = (partitions: number): ScanPosition[] =>
   Array.from({ length: partitions }, (_, index) => ({
-    slot: slotsOf(index as Partition, partitions).first, // An index below the number of partitions is one.
+    slot: slotsOf(index as Partition, partitions).first, // The index is a valid partition.
     after: undefined,
   }));
 
@@ -164,7 +167,7 @@ export function* look(
 export interface Step {
   readonly keys: readonly Buffer[];
   readonly seen: number;
-  /** Undefined: this was the last page of the partition. */
+  /** The cursor of the next page; undefined after the partition's last page. */
   readonly cursor: number | undefined;
 }
 
@@ -185,7 +188,10 @@ export interface FlushQuestion {
   readonly kind: 'flush';
   readonly partition: Partition;
   readonly database: number | undefined;
-  /** That of the pages which were deleted before, or `NO_SWAPS`. If it has changed, the answer is `WAS_SWAPPED`. */
+  /**
+   * The `Page.swaps` checksum of the pages deleted so far, or `NO_SWAPS`. If it has changed since, the reply is
+   * `WAS_SWAPPED`.
+   */
   readonly swaps?: number | undefined;
 }
 
@@ -194,13 +200,13 @@ export const WAS_SWAPPED = 2;
 
 /** A page: the key after which the next one begins, the number of keys that were looked at, and those that match. */
 export interface Page {
-  /** Undefined: this was the last page of the partition. */
+  /** Undefined after the partition's last page. */
   readonly next: Key | undefined;
   /** In place of `next`, for a question with a cursor. */
   readonly cursor: number | undefined;
   readonly seen: number;
   readonly keys: readonly Buffer[];
-  /** The checksum of the map of databases. Only for a flush, and if any are swapped. */
+  /** The checksum of the database map. Sent only for a flush, and only if databases have been swapped. */
   readonly swaps: number | undefined;
 }
 

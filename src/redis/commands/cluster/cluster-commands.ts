@@ -45,7 +45,7 @@ export interface ClusterFacts {
   readonly answerer: Answerer;
   /** The reply to COUNTKEYSINSLOT: the number of keys that the answering node holds, as in Redis. */
   countKeysInSlot(slot: Slot): Reply;
-  /** Up to so many of these keys. Left out where a node holds none. */
+  /** The reply to GETKEYSINSLOT: up to `count` keys. Absent at a node that holds no keys. */
   keysInSlot?(slot: Slot, count: number): Reply;
 }
 
@@ -127,7 +127,7 @@ function replicasOf(id: string, { view, answerer }: ClusterFacts): Reply {
 function keysInSlot(slot: Integer | undefined, count: Integer | undefined, facts: ClusterFacts): Reply {
   if (slot === undefined || count === undefined) return notAnInteger;
   if (slot < 0 || slot >= SLOTS || count < 0) return badSlotOrCount;
-  // Whole numbers in this range are slots.
+  // The cast is safe: the range was checked above.
   return facts.keysInSlot?.(slot as Slot, Number(count)) ?? [];
 }
 
@@ -139,7 +139,7 @@ function myId(answerer: Answerer): string {
 function countKeysInSlot(argument: Buffer, facts: ClusterFacts): Reply {
   const slot = integerOf(argument);
   if (slot === undefined) return notAnInteger;
-  // Whole numbers in this range are slots.
+  // The cast is safe: every integer in this range is a slot.
   return slot >= 0 && slot < SLOTS ? facts.countKeysInSlot(slot as Slot) : badSlot;
 }
 

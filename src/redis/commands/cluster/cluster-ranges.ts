@@ -59,7 +59,7 @@ export function ownedSpansOf(view: View): ReadonlyMap<SlaveId, readonly SlotSpan
 
 type Slaves = readonly SlaveId[];
 
-/** Every index below `partitions` is a partition. */
+/** All partitions. The cast is safe, since every index below `partitions` is a partition. */
 const partitionsOf = (view: View): readonly Partition[] =>
   Array.from({ length: view.settings.partitions }, (_, index) => index as Partition);
 
@@ -71,10 +71,10 @@ export function recordOf(view: View, member: Member): SlaveRecord | undefined {
 
 export interface SlotCounts {
   readonly assigned: number;
-  /** Owned by a slave with no sign of trouble. */
+  /** Slots whose owner shows no sign of trouble. */
   readonly ok: number;
   readonly suspect: number;
-  /** Owned by a slave that is dead, or that has another store than the one that was made the owner. */
+  /** Slots whose owner is dead, or has a different store than when it became the owner. */
   readonly dead: number;
 }
 

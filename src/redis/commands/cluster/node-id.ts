@@ -14,7 +14,7 @@ export const nodeIdOfSlave = (id: SlaveId): string => nodeId(`slave ${id}`);
 /** The id of a slave at its port for reads, which clients take for a node of its own, a replica. */
 export const nodeIdOfReads = (id: SlaveId): string => nodeId(`reads ${id}`);
 
-/** Both nodes of a slave are one shard. `masterId`: the id of the first. */
+/** The id of the shard that a slave's two nodes form. `masterId` is the node id of its main port. */
 export const shardIdOf = (masterId: string): string => nodeId(`shard ${masterId}`);
 
 /** A gateway has no id, so its address is used. */

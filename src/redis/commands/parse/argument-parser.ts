@@ -45,7 +45,7 @@ export class ArgumentParser {
     return isNext;
   }
 
-  /** The same for any of several options. Returns the one that it took. */
+  /** Like `take`, for any of several options. Returns the option that matched. */
   takeOneOf<Option extends string>(options: readonly Option[], values = 0): Option | undefined {
     for (const option of options) if (this.take(option, values)) return option;
     return undefined;
@@ -58,7 +58,7 @@ export class ArgumentParser {
     return this.#args[this.#at - 1] ?? EMPTY;
   }
 
-  /** The next so many arguments. It is a syntax error if there are fewer. */
+  /** The next `count` arguments. It is a syntax error if there are fewer. */
   several(count: number): readonly Buffer[] {
     if (this.remaining < count) this.fail();
     this.#at += count;
@@ -77,14 +77,14 @@ export class ArgumentParser {
     return Number(value ?? 0);
   }
 
-  /** The same if it must not be below `least`. `invalid`: the error if it is no integer at all. */
+  /** The next argument as an integer of at least `least`. `invalid` is the error if it is not an integer. */
   atLeast(least: number, tooSmall: Failure, invalid = tooSmall): number {
     const value = this.integer(invalid);
     if (value < least) this.fail(tooSmall);
     return value;
   }
 
-  /** The result of another check: undefined if that is an error, which is recorded. */
+  /** Unwraps the result of an outside check. An error is recorded, and undefined is returned. */
   check<Value>(result: Value | Failure): Value | undefined {
     if (!(result instanceof Failure)) return result;
     this.fail(result);

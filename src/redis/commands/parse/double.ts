@@ -1,14 +1,16 @@
-/** The doubles of Redis, in all spellings that C's `strtod` reads: `1.5`, `1e3`, `0x1p3`, `-inf`. None is not a number. */
+/** The doubles of Redis, in all spellings that C's `strtod` reads: `1.5`, `1e3`, `0x1p3`, `-inf`. NaN is refused. */
 import { numberIn } from '../../lua/numbers.ts';
 
 const BLANK_OR_ZERO_BYTE = /[\s\0]/;
 const HAS_DIGIT = /\d/;
 const IS_NOT_ZERO = /^[+-]?(?:[0.]*[1-9]|0x[0.]*[1-9a-f])/i;
 
-/** There may be a hundred thousand of these, and JavaScript reads them like C. */
+/**
+ * Plain decimals, which JavaScript parses like C. They have a fast path, since a command may have a hundred thousand.
+ */
 const IS_USUAL = /^-?\d{1,18}(?:\.\d{1,18})?$/;
 
-/** Smaller doubles have fewer digits. */
+/** The smallest normal double. Smaller ones (subnormals) lose precision. */
 const NORMAL_MIN = 2 ** -1022;
 
 /** The double that these bytes spell; undefined if they do not spell one, or one that is too large or too small. */
@@ -23,8 +25,8 @@ const isLost = (text: string, value: number): boolean =>
   value === 0 ? IS_NOT_ZERO.test(text) : !Number.isFinite(value) && HAS_DIGIT.test(text);
 
 /**
- * An end of a range of scores. Redis reads these more leniently: up to a zero byte, also after blanks, nothing for 0, and what is
- * too large for infinity.
+ * Parses a bound of a score range. Redis is more lenient here: it stops at a zero byte, skips leading blanks, reads an
+ * empty string as 0, and an overflow as infinity.
  */
 export function endOf(bytes: Buffer): number | undefined {
   const [text = ''] = bytes.toString('latin1').split('\0', 1);
@@ -32,7 +34,7 @@ export function endOf(bytes: Buffer): number | undefined {
   return /\s$/.test(text) ? undefined : realIn(text);
 }
 
-/** By which SORT sorts. Redis reads it like an end of a range, and wants a double that has all its digits. */
+/** Parses a weight for SORT. Redis reads it like a range bound, but refuses overflow, underflow and subnormals. */
 export function weightOf(bytes: Buffer): number | undefined {
   const text = bytes.toString('latin1');
   if (IS_USUAL.test(text)) return Number(text);

@@ -52,13 +52,13 @@ export function add(a: Integer, b: Integer): Integer | undefined {
   return inRange(BigInt(a) + BigInt(b));
 }
 
-/** The same number with the other sign. Undefined for the smallest integer, which has no opposite. */
+/** Returns undefined for the smallest integer, whose negation overflows. */
 export function negate(a: Integer): Integer | undefined {
   if (typeof a === 'number') return a === 0 ? 0 : -a;
   return inRange(-a);
 }
 
-/** Undefined if it needs more than 64 bits. */
+/** Converts a bigint to an `Integer`; undefined if it needs more than 64 bits. */
 export function inRange(value: bigint): Integer | undefined {
   if (value > INTEGER_MAX || value < INTEGER_MIN) return undefined;
   const number = Number(value);

@@ -1,4 +1,4 @@
-/** Partitions and slots, as servers name them in what they say to each other. */
+/** Parses the partition and slot numbers in commands between servers. */
 import type { Partition, Slot } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
@@ -11,11 +11,11 @@ const numberIn = (bytes: Buffer | undefined): number => {
   return /^\d{1,5}$/.test(text) ? Number(text) : Infinity;
 };
 
-/** `partitions`: how many there are. Undefined: that is not known yet. */
+/** `partitions` is the number of partitions, or undefined if that is not known yet. */
 export function partitionIn(bytes: Buffer | undefined, partitions: number | undefined): Partition | Failure {
   if (partitions === undefined) return noView;
   const index = numberIn(bytes);
-  // Every number below the number of partitions is a partition.
+  // The cast is safe: every index below `partitions` is a partition.
   return index < partitions ? (index as Partition) : badPartition;
 }
 
@@ -23,5 +23,5 @@ export function partitionIn(bytes: Buffer | undefined, partitions: number | unde
 export function slotIn(bytes: Buffer | undefined, partition: Partition, partitions = 1): Slot | undefined {
   const { first, last } = slotsOf(partition, partitions);
   const slot = numberIn(bytes);
-  return slot >= first && slot <= last ? (slot as Slot) : undefined; // It is between two slots.
+  return slot >= first && slot <= last ? (slot as Slot) : undefined; // The range check makes the cast safe.
 }

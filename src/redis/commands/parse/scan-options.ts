@@ -27,7 +27,7 @@ const TYPES: readonly string[] = ['string', ...COLLECTION_TYPES.map(({ name }) =
 export const scanOptionsOf = (args: readonly Buffer[]): ScanOptions | Failure =>
   optionsOf(args.slice(1), 'scan');
 
-/** `words`: from the cursor on. */
+/** Parses the options of HSCAN, SSCAN or ZSCAN. `words` begins with the cursor. */
 export const elementScanOptionsOf = (name: Buffer, words: readonly Buffer[]): ScanOptions | Failure =>
   optionsOf(words, name.toString('latin1').toLowerCase());
 

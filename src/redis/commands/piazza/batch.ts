@@ -5,13 +5,13 @@ import { wrongArity } from '../errors.ts';
 import { partitionIn } from '../parse/place-words.ts';
 
 export interface Batch {
-  /** Of the move. */
+  /** The id of the move. */
   readonly id: string;
   readonly source: Buffer;
   readonly partition: Partition;
   readonly from: number;
   readonly to: number;
-  /** Its commands, packed like those of a transaction. */
+  /** The batch's commands, packed like those of a transaction. */
   readonly pieces: readonly Buffer[];
 }
 
@@ -30,7 +30,7 @@ export function batchIn(words: readonly Buffer[], partitions: number | undefined
   const from = markIn(before);
   const to = markIn(after);
   if (from === undefined || to === undefined) return badOffset;
-  // Nothing would tell that such a batch was done.
+  // If the offset did not change, nothing would record that the batch was applied.
   if (from === to && pieces.length > 0) return new Failure('ERR a batch with commands must change the mark');
   return { id: id.toString('latin1'), source, partition, from, to, pieces };
 }

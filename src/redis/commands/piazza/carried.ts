@@ -15,7 +15,10 @@ export function commandIn(args: readonly Buffer[]): readonly Buffer[] {
   return at === 0 ? args : args.slice(at);
 }
 
-/** Whether the payload of `RESTORE key ttl` may follow these words. A carried one may have been renamed. */
+/**
+ * Whether the next argument may be the payload of `RESTORE key ttl`. A wrapped command's name is not checked, since it
+ * may have been renamed.
+ */
 export function precedesPayload(words: readonly Buffer[], isCarried = false): boolean {
   const command = commandIn(words);
   const [name = EMPTY, word = EMPTY] = command;

@@ -29,7 +29,7 @@ export interface Carried extends Request, Extras {
 const NO_TOUCH = 'T';
 const MARKED = '@';
 
-/** Longer than any database with a mark. */
+/** An upper bound on the length of a database number with its mark. */
 const WORD_BYTES_MAX = 256;
 
 export const notInside = new Failure("ERR 'piazza|in' cannot be part of a transaction: use SELECT");
@@ -73,7 +73,7 @@ export function selectionOf({ database }: Carried): {
 
 const LF = 0x0a;
 
-/** The same command, as a RESP array, for this database. */
+/** Wraps a RESP-encoded command in `PIAZZA IN`, if its database or extras require that. */
 export function carrying(
   database: number,
   command: Buffer,
@@ -87,7 +87,7 @@ export function carrying(
   return Buffer.concat([Buffer.from(head), command.subarray(start)]);
 }
 
-/** Of an unknown command, somebody else says so. */
+/** Unknown commands pass here, because a later check refuses them. */
 function isOnKeys([name, word]: readonly Buffer[]): boolean {
   const spec = name && commandOf(name);
   if (spec !== undefined) return spec.kind === 'read' || spec.kind === 'write' || spec.kind === 'ring';

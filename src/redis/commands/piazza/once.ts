@@ -31,7 +31,7 @@ const badNumbers = new Failure(
 
 export const notNumbered = fault('NOTONCE', 'only writes to keys in one partition can be made idempotent');
 
-/** Servers of earlier releases end the sentence otherwise. */
+/** Compares only the start of the error, because earlier releases end it differently. */
 export const isNotNumbered = (error: string): boolean =>
   error.startsWith('NOTONCE only writes to keys in one ');
 

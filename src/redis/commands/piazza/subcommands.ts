@@ -22,17 +22,20 @@ interface Row {
   readonly syntax: string;
   readonly summary: string;
   readonly at: readonly Handler[];
-  /** Its ACL categories. Without any, no rule can name it, so a user who may not do everything is refused. */
+  /**
+   * The ACL categories. A subcommand without any cannot be named by a rule, so only users who may do everything can run
+   * it.
+   */
   readonly categories?: readonly string[];
-  /** It reads keys without naming them, so its user needs access to all. */
+  /** The subcommand reads keys without naming them, so the user needs access to all keys. */
   readonly needsAllKeys?: true;
-  /** The index of the command that it wraps. That command needs the permission, and the wrapper none. */
+  /** The argument index at which the wrapped command begins. Only the wrapped command needs permission. */
   readonly wrapsFrom?: number;
-  /** Slaves take it only from servers: if the cluster has a secret, from those that have shown it. */
+  /** Slaves accept the subcommand only from servers, which must have shown the cluster's secret if there is one. */
   readonly isInternal?: true;
-  /** With it a server says what its connection is for, before anybody has logged in. */
+  /** A server sends the subcommand before any login, to say what its connection is for. */
   readonly isGreeting?: true;
-  /** A client may send it again when the reply is lost. */
+  /** A client may resend the subcommand if the reply is lost. */
   readonly isIdempotent?: true;
   /** The selected database matters. */
   readonly usesDatabase?: true;
@@ -186,16 +189,16 @@ export interface PiazzaSubcommand<N extends Name = Name> extends Row {
 }
 
 export const piazzaSubcommands: readonly PiazzaSubcommand[] = Object.entries(rows).map(([name, row]) => ({
-  name: name as Name, // It is a key of the table.
+  name: name as Name, // `Object.entries` loses the key's type.
   ...row,
 }));
 
 const byName = new Map(piazzaSubcommands.map((row) => [row.name.toUpperCase(), row]));
 
-/** Longer than any name. A word of any size can come, and is not copied for this. */
+/** Longer than any subcommand name, so that a huge argument is refused without being copied. */
 const WORD_LENGTH_MAX = 32;
 
-/** In any case of letters. */
+/** Looks up a subcommand by name, ignoring case. */
 export function piazzaSubcommandOf(word: Buffer | string): PiazzaSubcommand | undefined {
   if (word.length > WORD_LENGTH_MAX) return undefined;
   return byName.get((typeof word === 'string' ? word : word.toString('latin1')).toUpperCase());
@@ -206,7 +209,7 @@ export const isHandledAt = <H extends Handler>(
   place: H,
 ): row is PiazzaSubcommand<NameAt<H>> => row?.at.includes(place) === true;
 
-/** Whether clients can send it to the gateway. */
+/** Whether clients can send the subcommand to the gateway. */
 export const isForClients = ({ at }: PiazzaSubcommand): boolean => at.some((place) => place !== 'slave');
 
 export const usageOf = ({ name, syntax }: PiazzaSubcommand): string =>

@@ -7,8 +7,8 @@ const run: Write = (args, writeSet) => writeSet.script(args);
 const look: Read = (args, data) => data.script(args);
 
 /**
- * A script may write, and what it answers may be all that is left of what it took away.
- * Whether it needs space shows in its calls.
+ * A script may write, and its reply may be the only copy of data that it removed. Whether it needs space is decided for
+ * each command that it calls.
  */
 const writing = { takes: true, grows: false, shaped: true };
 
