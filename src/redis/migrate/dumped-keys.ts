@@ -10,13 +10,13 @@ import { noteProgress } from '../../common/progress.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { below, type Prng } from '../../common/util/prng.ts';
 
-/** For all partitions together: a million keys. A migration that has failed leaves its keys here. */
+/** The memory limit for all partitions together: about a million keys. A failed migration leaves its keys here. */
 const BYTES_MAX = 128 << 20;
 
-/** The least that one partition has. */
+/** The minimum memory limit of one partition. */
 const BYTES_MIN = 1 << 20;
 
-/** The versions of two owners, or of two starts, begin at random places below this, so they do not meet. */
+/** Versions start at a random number below this, so that those of different owners or restarts do not collide. */
 const FIRST_VERSION_MAX = 2 ** 52;
 
 const weightOf = ({ length }: Key): number => 96 + length;
@@ -33,7 +33,9 @@ export class DumpedKeys {
     this.#lastVersion = below(random, FIRST_VERSION_MAX);
   }
 
-  /** Forgets the oldest keys beyond the limit. It comes before the keys of a command, so all of those have room. */
+  /**
+   * Drops the oldest keys beyond the limit. Called before a command's keys are noted, so that none of them is dropped.
+   */
   trim(): void {
     for (const key of this.#versions.keys()) {
       if (this.#bytes <= this.#bytesMax) return;
@@ -54,7 +56,7 @@ export class DumpedKeys {
     return this.#versions.get(key);
   }
 
-  /** The key was restored, or its migration has ended. */
+  /** Drops a key that was restored, or whose migration has ended. */
   forget(key: Key): void {
     noteProgress();
     if (this.#versions.delete(key)) this.#bytes -= weightOf(key);

@@ -8,7 +8,8 @@
  * Invariant: a key is deleted only while it has the value and the expiry time that the target has confirmed, and was not
  * restored since it was dumped. So wherever a migration is cut off, each key is here, there, or in both places.
  *
- * To send a key again undoes what the target's clients have written to it. So that needs a write here, not just a doubt.
+ * Resending a key overwrites what the target's clients have written to it. So a key is resent only if it was certainly
+ * written here.
  */
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, isList, OK, type Reply, Simple } from '../../common/reply.ts';
@@ -40,7 +41,10 @@ export interface Source {
   readonly clusterId: string | undefined;
 }
 
-/** So often a key is sent at most. A key that is written more often than it can be sent would keep the client waiting for ever. */
+/**
+ * The maximum number of times a key is sent. Otherwise a key that changes faster than it is sent would block the client
+ * for ever.
+ */
 const ROUNDS_MAX = 16;
 
 const NO_KEY = new Simple('NOKEY');
@@ -69,19 +73,19 @@ interface Dumped extends Wanted {
   readonly fingerprint: Buffer;
 }
 
-/** What the target has made of some keys. */
+/** The result of restoring some keys at the target. */
 interface Outcome {
   readonly stored: Dumped[];
-  /** Those that it may take in Valkey's format. */
+  /** The keys whose format the target refused, and which it may accept in Valkey's format. */
   readonly unread: Wanted[];
   failure: Failure | undefined;
 }
 
-/** What the owner has not deleted. */
+/** The keys that the owner has not deleted. */
 interface Left {
-  /** After their dump. The target has our earlier value of them, which is to be replaced. */
+  /** The keys that were written after their dump. The target has their earlier value, which must be replaced. */
   readonly written: readonly Wanted[];
-  /** For the others, which stay in both places. */
+  /** The error for any other undeleted keys, which stay in both places. */
   readonly failure?: Failure | undefined;
 }
 
@@ -140,14 +144,14 @@ function* dump(
   });
 }
 
-/** The bytes of a reply are gone after this turn. */
+/** Copies a reply, whose bytes are valid only during this event-loop turn. */
 const copyOf = (reply: Reply): Buffer => (Buffer.isBuffer(reply) ? Buffer.from(reply) : EMPTY);
 
 /** No key is sent before the database is selected: after a refused SELECT it would land in another one. */
 function* open(options: MigrateOptions, source: Source): Asking<Failure | undefined> {
   const { login, database, replaces } = options;
   const needed: Words[] = [...(login.length === 0 ? [] : [['AUTH', ...login]]), ['SELECT', `${database}`]];
-  // A key that replaces itself would undo later writes, and be deleted as one that has arrived.
+  // If the target is this database, REPLACE would undo later writes, and the key would then be deleted as migrated.
   const mayBeItself = replaces && database === source.database;
   const { replies, failure } = yield {
     to: 'opening',

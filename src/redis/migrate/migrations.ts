@@ -13,7 +13,10 @@ import { keptWords } from '../protocol/kept-words.ts';
 
 /** A connection to the target of a MIGRATE. */
 export interface Target {
-  /** `hear` is called once, and in a later turn. After a failure the connection is closed, and every question fails. */
+  /**
+   * Sends commands. `hear` is called once, in a later turn. After a failure the connection is closed, and every further
+   * call fails.
+   */
   ask(commands: readonly Words[], timeoutMs: number, hear: (heard: Heard) => void): void;
   close(): void;
 }
@@ -31,11 +34,14 @@ interface MigrationsDeps extends Migrating {
   readonly clock: Pick<Clock, 'after'>;
 }
 
-/** As in Redis, a connection is kept so long for the client's next MIGRATE. One for each key would use up the ports. */
+/**
+ * How long a connection is kept for the client's next MIGRATE, as in Redis. A new connection per key would exhaust the
+ * ports.
+ */
 const KEPT_MS = 10_000;
 
 interface Link {
-  /** Where it leads, and as whom it has logged in. */
+  /** Identifies the target's address and the login. */
   readonly name: string;
   readonly target: Target;
   cancelClosing?: () => void;
@@ -49,7 +55,7 @@ const linkNameOf = ({ host, port, login }: MigrateOptions): string =>
 export class Migrations<C extends { readonly connection: BlockingClient; readonly isServer: boolean }> {
   readonly #router: Pick<Router<C>, 'ask'>;
   readonly #deps: MigrationsDeps;
-  /** A client has one at most. */
+  /** Each client's connection to a target, if it has one. */
   readonly #links = new Map<BlockingClient, Link>();
   readonly #running = new Set<BlockingClient>();
 
@@ -58,7 +64,10 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
     this.#deps = deps;
   }
 
-  /** Returns false, and does nothing, unless this is a MIGRATE of a client. What a gateway sends are the steps of one. */
+  /**
+   * Starts a client's MIGRATE. Returns false for any other command, and for a gateway's MIGRATE, which is one step of a
+   * migration.
+   */
   takes(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
     const isTaken = spec.name === 'migrate' && !client.isServer;
     if (isTaken) this.#begin(client, spec, args);
@@ -91,7 +100,7 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
     if (this.#running.has(connection)) connection.holdBack();
   }
 
-  /** The client is gone. Its migration ends where it is. */
+  /** Abandons the migration of a client that has disconnected. */
   forget(connection: BlockingClient): void {
     this.#running.delete(connection);
     this.#close(connection);

@@ -11,10 +11,10 @@ type Args = readonly Buffer[];
 
 export interface MigrateOptions {
   readonly host: string;
-  /** NaN if it is no number. */
+  /** NaN if the argument is not an integer. */
   readonly port: number;
   readonly database: number | bigint;
-  /** For so long the target may be silent. */
+  /** How long the target may be silent. */
   readonly timeoutMs: number;
   readonly copies: boolean;
   readonly replaces: boolean;
@@ -67,7 +67,10 @@ function secretsBehind(option: Buffer): number {
   return isWord(option, 'auth2') ? 2 : 0;
 }
 
-/** Where the keys behind KEYS begin; 0 without that option. A password or a key may be that word, too. */
+/**
+ * The index of the first key after the KEYS option; 0 without that option. A password or key spelled `KEYS` is not
+ * mistaken for it.
+ */
 export function firstMigratedIn(args: Args): number {
   for (let at = OPTIONS_FROM; at < args.length; at += 1 + secretsBehind(args[at] ?? EMPTY))
     if (isWord(args[at] ?? EMPTY, 'keys')) return at + 1;

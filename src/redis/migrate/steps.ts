@@ -33,7 +33,7 @@ const DIGEST_BYTES = 20;
 const FIELD_TIMES_AT = DIGEST_BYTES + 8;
 const FINGERPRINT_BYTES = FIELD_TIMES_AT + 1;
 
-/** What the last step has made of a key. */
+/** The outcome of the DEL step for a key. */
 export const FATES = {
   gone: 0,
   /** The key stays, because it was written at this owner since its dump. */
@@ -66,7 +66,7 @@ interface Step {
 }
 
 interface Dump {
-  /** 0: it does not expire. */
+  /** 0 if the key does not expire. */
   readonly ttlMs: number;
   readonly payload: Buffer;
   readonly digest: Buffer;

@@ -12,13 +12,16 @@ const notConnected = new Failure('IOERR error or timeout connecting to the clien
 const notWritten = new Failure('IOERR error or timeout writing to target instance');
 const notRead = new Failure('IOERR error or timeout reading to target instance');
 
-/** Node would take a missing host for this machine, and may throw for a zero byte. No name in DNS is longer. */
+/**
+ * A valid host. Node treats an empty host as localhost, and may throw on a zero byte. A DNS name has at most 255
+ * characters.
+ */
 const HOST = /^[^\0]{1,255}$/;
 
 const PORT_MAX = 65_535;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-/** No reply to a command of a migration is nearly so long. A target that sends more is no Redis. */
+/** The maximum size of a reply. Real replies are far shorter, so a target that sends more is not a Redis. */
 const REPLY_BYTES_MAX = 1 << 20;
 
 interface Asked {
@@ -33,7 +36,7 @@ class TargetSocket implements Target {
   #asked: Asked | undefined;
   #isConnected = false;
   #failure: Failure | undefined;
-  /** Since the last whole reply. */
+  /** The bytes received since the last complete reply. */
   #unreadBytes = 0;
 
   constructor(host: string, port: number) {
