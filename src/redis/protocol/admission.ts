@@ -1,30 +1,32 @@
 /**
- * Admission control for large commands. Each takes several times its size in memory until it is stored, so only so many bytes of
- * them are under way at a time. The other clients are not read meanwhile, and get their turn in order.
+ * Admission control for large commands. Each takes several times its size in memory until it is stored, so their total
+ * size in flight is limited. Other clients with large commands are not read meanwhile, and are admitted in order.
  *
  *     announced ─► waiting ─► admitted ─► answered: the next one is admitted
  *                                └── it takes too long: it counts no more
  *
- * It has no clock. Whoever has one calls `expire` from time to time while somebody waits.
+ * This file has no clock. The caller calls `expire` periodically while a client waits.
  */
 
-/** A command with more bytes is large. Any of a single value of 16 MiB is not. */
+/** The size above which a command is large. A command with a single value of 16 MiB stays below it. */
 export const LARGE_COMMAND_BYTES = 17 * 1024 * 1024;
 
-/** A client that sends or reads more slowly than 16 MiB a second does not keep the others out. */
+/**
+ * An admission expires after this time plus a second per 16 MiB, so that a slow client does not keep the others out.
+ */
 const GRACE_MS = 2_000;
 const BYTES_PER_MS_MIN = 16 * 1_024;
 
-/** A server that is busy may take so long to answer (protocol, B2). */
+/** How long a busy server may take to answer (protocol, B2). */
 const ANSWER_MS_MAX = 120_000;
 
-/** One connection. It is called when it is admitted after it had to wait. */
+/** Identifies one connection, and is called when that connection is admitted after a wait. */
 export type Applicant = () => void;
 
 export class Admission {
   readonly #bytesMax: number;
   readonly #admitted = new Map<Applicant, { bytes: number; readonly sinceMs: number; isTaken?: true }>();
-  /** In the order in which they came. There is at most one for each connection. */
+  /** The waiting connections with the sizes of their commands, in order of arrival. */
   readonly #waiting = new Map<Applicant, number>();
 
   /** A command that is alone may have more than `bytesMax`. */
@@ -36,7 +38,7 @@ export class Admission {
     return this.#waiting.size > 0;
   }
 
-  /** Returns whether it is admitted at once. */
+  /** Requests admission. Returns whether it is granted at once. */
   ask(applicant: Applicant, bytes: number, nowMs: number): boolean {
     const isAdmitted = this.#waiting.size === 0 && this.#hasRoom(bytes);
     if (isAdmitted) this.#admitted.set(applicant, { bytes, sinceMs: nowMs });
@@ -44,19 +46,19 @@ export class Admission {
     return isAdmitted;
   }
 
-  /** The command of one that is admitted has turned out to be larger. */
+  /** Updates the size of an admitted command that has turned out to be larger. */
   grow(applicant: Applicant, bytes: number): void {
     const admitted = this.#admitted.get(applicant);
     if (admitted !== undefined) admitted.bytes = bytes;
   }
 
-  /** Its command has come in full. How long it takes from now on is up to the server. */
+  /** Notes that the whole command has arrived. From now on any delay is the server's, not the client's. */
   take(applicant: Applicant): void {
     const admitted = this.#admitted.get(applicant);
     if (admitted !== undefined) admitted.isTaken = true;
   }
 
-  /** Its command is answered, or its connection is closed. */
+  /** Ends an admission or a wait, because the command was answered or the connection has closed. */
   leave(applicant: Applicant, nowMs: number): void {
     this.#admitted.delete(applicant);
     this.#waiting.delete(applicant);

@@ -24,7 +24,7 @@ import { type Protocol, type RespWriter, weightOf } from './writer.ts';
 /** An answer that is still to come. It is given once. After the connection has closed, it is ignored. */
 export interface Ticket {
   answer(reply: Reply): void;
-  /** The same, with bytes that are already encoded for the version of RESP in use when the ticket was made. */
+  /** Like `answer`, with bytes already encoded for the version of RESP that was in use when the ticket was made. */
   answerRaw(bytes: Buffer): void;
 }
 
@@ -46,7 +46,7 @@ export const silent = (ticket: Ticket): Ticket => ({
   answerRaw: () => ticket.answerRaw(EMPTY),
 });
 
-/** For commands after the one that ended the connection. */
+/** A ticket that discards its answer, for commands that follow the one that ended the connection. */
 export const unheard: Ticket = { answer: () => undefined, answerRaw: () => undefined };
 
 type Settling<Command> = (command: Command, reply: Reply, raw: Buffer | undefined) => void;
@@ -54,12 +54,12 @@ type Settling<Command> = (command: Command, reply: Reply, raw: Buffer | undefine
 export class AnswerQueue<Command extends Sized = Sized> {
   readonly #writer: RespWriter;
   readonly #settling: Settling<Command>;
-  /** Hears how long the answer to a command is, when that is written or begins to wait behind a ticket. */
+  /** Called with the size of a command's answer, when the answer is written or is queued behind a ticket. */
   onMeasured: (command: Command, bytes: number) => void = () => undefined;
   #first: Owed<Command> | undefined;
   #last: Owed<Command> | undefined;
   #closed = false;
-  /** Messages that are written just before the answers with these numbers have their turn. */
+  /** Push messages to write just before an answer, by the number of that answer. */
   #ahead: Map<number, Buffer[]> | undefined;
   #blocking = -1;
   length = 0;
@@ -104,7 +104,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
     return true;
   }
 
-  /** The answer that was deferred last may take for ever, since its command blocks. */
+  /** Marks the last deferred answer as that of a blocking command, which may wait for ever. */
   noteBlocking(): void {
     this.#blocking = this.next - 1;
   }
@@ -123,7 +123,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
     this.#keep(bytes.length);
   }
 
-  /** As `overtake` in any version, for a server that tells such messages from answers. */
+  /** Like `overtake`, but also in RESP2. Used towards another server, which can tell these messages from answers. */
   notify(bytes: Buffer): void {
     this.#write(undefined, bytes, 2);
   }
@@ -176,7 +176,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
     this.#append(owed);
   }
 
-  /** The command is let go, because `requestBytes` counts it no longer. */
+  /** Accounts for an answer that must wait. Its command is released, because `requestBytes` no longer counts it. */
   #keepAnswer(owed: Owed<Command>): void {
     if (owed.command !== undefined) this.onMeasured(owed.command, owed.weight);
     owed.command = undefined;
@@ -234,7 +234,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
 class Owed<Command extends Sized> implements Ticket {
   readonly #queue: AnswerQueue<Command>;
   readonly protocol: Protocol;
-  /** Undefined once its answer has been written, or waits behind a ticket. */
+  /** Cleared once the answer has been written, or waits behind a ticket. */
   command: Command | undefined;
   known = false;
   reply: Reply;
@@ -259,7 +259,7 @@ class Owed<Command extends Sized> implements Ticket {
     this.#queue.settle(this, undefined, bytes);
   }
 
-  /** Returns the next one, and forgets it: else old answers would keep new ones in memory (`numbered.ts`). */
+  /** Unlinks this entry and returns the next. Otherwise old answers would keep newer ones in memory (`numbered.ts`). */
   leave(): Owed<Command> | undefined {
     const { next } = this;
     this.next = this.command = undefined;

@@ -3,16 +3,17 @@
  *
  *     short, short, short, large, short ──► │ copied together │ large │ copied together │
  *
- * Short pieces lie in memory that many answers share (`writer.ts`). Each would keep all of that, so they are copied.
+ * Short pieces are slices of a buffer that many answers share (`writer.ts`). They are copied, since each would keep
+ * that whole buffer alive.
  */
 import { Deque } from '../../common/util/deque.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { invariant } from '../../common/invariant.ts';
 
-/** A longer piece keeps little more than itself. */
+/** The largest piece that is copied. A longer one keeps little memory alive besides its own. */
 const COPIED_BYTES_MAX = 16 * 1024;
 
-/** Room for copies. It begins small, since thousands of clients may leave a little unread. */
+/** The size of the buffer for copies. It starts small, since thousands of clients may each leave a little unread. */
 const ROOM_BYTES_MIN = 1_024;
 const ROOM_BYTES_MAX = 64 * 1024;
 
@@ -21,7 +22,7 @@ export class Backlog {
   readonly #pieces = new Deque<Buffer>();
   /** How much of the first piece is taken already. */
   #begun = 0;
-  /** From `#start` to `#end` it has the last piece, which is not in the list yet. */
+  /** The buffer for copies. From `#start` to `#end` it holds the last piece, which is not in `#pieces` yet. */
   #room = EMPTY;
   #start = 0;
   #end = 0;
@@ -37,7 +38,7 @@ export class Backlog {
     }
   }
 
-  /** So many bytes, or all. They must not be changed. */
+  /** Removes and returns up to `bytes` bytes. The caller must not modify them. */
   take(bytes: number): readonly Buffer[] {
     this.#seal();
     const taken: Buffer[] = [];

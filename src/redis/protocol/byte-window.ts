@@ -26,8 +26,9 @@ const MUCH_BYTES = 64 * 1_024;
 const GROWTH_MAX = 16;
 
 /**
- * From this size on it grows by a larger factor in any case: to copy hundreds of MiB would hold up everybody else, and the system
- * provides memory only when it is used. So such a buffer is left as soon as its long item has ended.
+ * From this size on the buffer always grows by a larger factor: copying hundreds of MiB would stall all other clients,
+ * and the system commits memory only when it is used. A huge buffer is therefore released as soon as its long item has
+ * ended.
  */
 const HUGE_BYTES = 4 * 1024 * 1024;
 const HUGE_GROWTH = 12;
@@ -35,7 +36,10 @@ const HUGE_GROWTH = 12;
 /** Room behind a huge item, for its last short parts and for what the same read brings. Without it all would be copied again. */
 const SPARE_BYTES = 256 * 1_024;
 
-/** What to expect of an item that has `total` bytes with a part of `length`, and goes on; 0 unless that part is most of it. */
+/**
+ * Estimates the size of an unfinished item, known to have `total` bytes including a part of `length`. Returns 0
+ * (unknown) unless that part is huge and most of the item.
+ */
 export const expectedWith = (length: number, total: number): number =>
   length >= HUGE_BYTES && length > total / 2 ? total : 0;
 
@@ -68,7 +72,7 @@ export class ByteWindow {
     this.end += chunk.length;
   }
 
-  /** An item has ended here. An idle connection must not keep the buffer of a huge one. */
+  /** Consumes an item that ends at `at`. A huge buffer is released, so that an idle connection does not keep it. */
   useUpTo(at: number): void {
     this.start = at;
     if (at === this.end && at > HUGE_BYTES) this.clear();

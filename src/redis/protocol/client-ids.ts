@@ -1,16 +1,19 @@
 /**
- * The ids of clients where several machines are one Redis: the time of the connection, and the machine's place in `--servers`.
- * So they rise on each machine, and differ between machines and between starts, without anybody being asked. They stay below 2^53
- * for two centuries.
+ * Client ids for several machines that act as one Redis. An id combines the time of the connection with the machine's
+ * index in `--servers`. So ids rise on each machine, and are unique across machines and restarts without coordination.
+ * They stay below 2^53 for two centuries.
  */
 
-/** As many as `--servers` takes. */
+/** The maximum number of machines in `--servers`. */
 const MACHINES_MAX = 16;
 
-/** More than a process can accept, so the ids do not run ahead of the clock, where the next start would repeat them. */
+/**
+ * More ids per millisecond than a process can accept clients. So ids never run ahead of the clock, and a restart cannot
+ * repeat them.
+ */
 const IDS_A_MS = 64;
 
-/** Returns what gives the next id. `wall`: milliseconds since 1970. */
+/** Returns a function that generates the next id. `wall` gives milliseconds since 1970. */
 export function clientIdsOf(machine: number, wall: () => number): () => number {
   let last = 0;
   return () => {

@@ -1,17 +1,17 @@
 /**
- * `client-output-buffer-limit`, `client-query-buffer-limit` and `maxmemory-clients`: which clients have to go because an operator allows them no more.
- * They hold beside what the server can afford in any case (`holdings.ts`). A limit of Infinity is none.
+ * Decides which clients to disconnect under the operator's `client-output-buffer-limit`, `client-query-buffer-limit`
+ * and `maxmemory-clients`. These apply in addition to the server's own limits (`holdings.ts`). Infinity means no limit.
  */
 export interface OutputLimit {
   readonly hardBytes: number;
-  /** A client may leave more unread for `softMs`. */
+  /** A client may leave more than this unread for at most `softMs`. */
   readonly softBytes: number;
   readonly softMs: number;
 }
 
-/** Of a COMMANDLOG for large requests or replies. */
+/** The settings of a COMMANDLOG for large requests or replies. */
 export interface SizeLog {
-  /** What has more is logged. */
+  /** The size above which a request or reply is logged. */
   readonly bytes: number;
   readonly entriesMax: number;
 }
@@ -28,7 +28,7 @@ export interface ClientLimits {
   readonly slowMs: number;
   readonly largeRequests: SizeLog;
   readonly largeReplies: SizeLog;
-  /** Of a command that is not complete yet, together with those of an open transaction. */
+  /** The limit for a client's incomplete command plus the commands of its open transaction. */
   readonly inputBytesMax: number;
   readonly normal: OutputLimit;
   readonly pubsub: OutputLimit;
@@ -49,7 +49,7 @@ export const needsLooks = ({ normal, pubsub, bytesMax }: ClientLimits): boolean 
   Math.min(normal.softBytes, pubsub.softBytes, bytesMax) < Infinity;
 
 export class SoftLimits<One extends Limited> {
-  /** Those that were above their limit at the last look, and since when. */
+  /** The clients that were above their soft limit at the last check, and since when. */
   #since = new Map<One, number>();
 
   /** The clients that have been above their limit for too long. */
@@ -61,7 +61,7 @@ export class SoftLimits<One extends Limited> {
   }
 }
 
-/** The clients with the largest buffers, without which the others have at most so many bytes. */
+/** The clients to evict, largest buffers first, so that the rest use at most `bytesMax`. */
 export function evictedAmong<One extends Limited>(clients: readonly One[], bytesMax: number): readonly One[] {
   const bytesOf = ({ inputBytes, unreadBytes }: One): number => inputBytes + unreadBytes;
   let excess = clients.reduce((sum, one) => sum + bytesOf(one), -bytesMax);

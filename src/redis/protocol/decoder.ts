@@ -14,7 +14,7 @@ import { DEPTH_MAX, isLine, lengthAt, SIGN } from './sign.ts';
 
 export const MALFORMED = 'MALFORMED';
 
-/** Stands in a string for bytes that are no UTF-8. */
+/** The character that replaces invalid UTF-8 in a decoded string. */
 const NO_TEXT = '\u{FFFD}';
 
 const CR = 0x0d;
@@ -168,7 +168,7 @@ class Decoder {
     return new Pairs(entries);
   }
 
-  /** The key of a map, as text if it is one. If it is an aggregate, these are its bytes. */
+  /** Decodes a map key, as a string where possible. An aggregate key is returned in its RESP encoding. */
   #name(depth: number): string | Buffer {
     const from = this.#at;
     const name = this.value(depth);

@@ -1,6 +1,6 @@
 /**
- * Lets a command run inside EXEC as if its client had sent it. While a connection has a diversion, whatever the command does to
- * the connection's answers and to its flow goes to the diversion instead. Messages that nobody has asked for do not.
+ * Lets a command run inside EXEC as if its client had sent it. While a connection has a diversion, the command's
+ * replies and flow control calls go to the diversion instead. Push messages still go to the connection.
  *
  *     run ─► the command ─┬─ answers, now or with a ticket ─► done when nothing is withheld, and it has let its client go
  *                         └─ holds its client back without an answer ─► runs again when it lets go
@@ -22,7 +22,7 @@ interface Running {
 }
 
 export class Diversion {
-  /** A command has said that it is the last one of its connection. */
+  /** Whether a command has asked to close the connection after its reply. */
   isLast = false;
   #running: Running | undefined;
   #isInCall = false;

@@ -1,19 +1,20 @@
 /**
- * What a server keeps in memory for its clients, over all of them, and who has to go when it is too much.
+ * Accounts for the memory that a server holds for all its clients, and picks whom to disconnect when it is too much.
  *
  *     commands     unfinished ones, those of open transactions, and those whose client has not read earlier answers
  *     answers      those that their client has not read yet
  *
- * Commands are counted as they come. Answers are looked at whenever a good deal has been added to them, since most are
- * read at once, and counting would cost more than answering.
+ * Commands are counted as they arrive. Unread answers are summed only after a good amount has been added, since most
+ * are read at once, and exact counting would cost more than answering.
  *
- * The link with the most answers is left out. One batch may bring it the large values of many clients, however fast it reads, and
- * they are in memory before anybody can count them. It is given no further batch until it has read them.
+ * The server link with the most unread answers is exempt. However fast it reads, one batch may give it the large values
+ * of many clients, which are in memory before they can be counted. The link gets no further batch until it has read
+ * them.
  */
 export interface Holder {
-  /** Undefined: the client has not logged in. */
+  /** Undefined if the client has not logged in. */
   readonly user: unknown;
-  /** `isForMany`: it is another server's link, which many clients share. */
+  /** `isForMany` is set for another server's link, which many clients share. */
   readonly open: { readonly isForMany: boolean };
   readonly inputBytes: number;
   readonly unreadBytes: number;
@@ -29,13 +30,19 @@ export interface HoldingLimits {
   readonly processUnreadBytesMax: number;
 }
 
-/** So often within their limit, answers are looked at. Each time costs about a millisecond with ten thousand clients. */
+/**
+ * Unread answers are summed each time 1/LOOKS of their limit has been added. A sum takes about a millisecond with ten
+ * thousand clients.
+ */
 const LOOKS = 16;
 
 /** Enough for everything that a client is told before it has logged in. */
 const STRANGER_BYTES = 1_024;
 
-/** A server's link is cut only when it alone is to blame. It has at most so many clients behind it, roughly. */
+/**
+ * Roughly the most clients behind a server's link. A link's bytes are divided by this, so it is cut only when it alone
+ * is to blame.
+ */
 const MANY = 1_024;
 
 const MiB = 1024 * 1024;
@@ -48,7 +55,7 @@ export class Holdings<One extends Holder> {
   /** Bytes of answers since they were last looked at. */
   #added = 0;
 
-  /** `holders` can be gone through again and again. `why` is a phrase for people. */
+  /** `holders` must be iterable repeatedly. `why` is a human-readable reason. */
   constructor(limits: HoldingLimits, holders: Iterable<One>, cut: (holder: One, why: string) => void) {
     this.#limits = limits;
     this.#holders = holders;
@@ -61,8 +68,8 @@ export class Holdings<One extends Holder> {
   }
 
   /**
-   * So many more bytes of commands are kept. If there are too many, they cannot be refused with an error, since a command
-   * can only be answered when it is complete.
+   * Counts more buffered command bytes. Above the limit the heaviest client is disconnected: it cannot get an error
+   * instead, since only a complete command can be answered.
    */
   gathered(bytes: number): void {
     this.#gathered += bytes;
@@ -85,7 +92,7 @@ export class Holdings<One extends Holder> {
       );
   }
 
-  /** There are so many more bytes of answers. */
+  /** Counts new answer bytes, and disconnects clients if too much is unread. */
   answered(bytes: number): void {
     this.#added += bytes;
     const most = this.#limits.processUnreadBytesMax;
@@ -114,7 +121,7 @@ export class Holdings<One extends Holder> {
     return fullest;
   }
 
-  /** The heaviest come first. */
+  /** The clients by the weight of their unread answers, heaviest first. */
   #byUnread(): readonly One[] {
     const weighed = Array.from(this.#holders, (holder) => ({
       holder,
@@ -124,7 +131,7 @@ export class Holdings<One extends Holder> {
   }
 }
 
-/** Strangers weigh more than any user. */
+/** A client's rank for being disconnected. Clients that have not logged in go before any user. */
 function weightOf(holder: Holder, bytes: number): number {
   if (holder.open.isForMany) return bytes / MANY;
   return holder.user === undefined && bytes > STRANGER_BYTES ? bytes * 2 ** 30 : bytes;

@@ -1,7 +1,8 @@
 /**
- * Finds the clients that have been idle for longer than Redis' `timeout`. It is asked now and then, so no command pays for it.
+ * Finds the clients that have been idle for longer than Redis' `timeout`. The check is periodic, so it costs commands
+ * nothing.
  *
- * As in Redis, nobody is idle who waits for something: a reply, a message, or the commands of others.
+ * As in Redis, a client is not idle while it waits for a reply, for messages, or for the output of MONITOR.
  */
 import type { User } from '../users/rights.ts';
 import { SERVER } from '../users/user.ts';

@@ -9,7 +9,7 @@ import { bytesText } from '../../common/text/amounts.ts';
 import { lengthened } from '../../common/util/short-list.ts';
 import { type Parsed, type RequestLimits, RequestParser, type WireRequest } from './request.ts';
 
-/** It is answered with an error, and may be the last that can be understood. */
+/** Malformed or oversized input. It is answered with an error, and the stream may be unreadable after it. */
 export type Offence = Exclude<Parsed, { kind: 'request' }>;
 
 export function failureOf(offence: Offence): Failure {
@@ -21,7 +21,7 @@ export function failureOf(offence: Offence): Failure {
   );
 }
 
-/** The most that is wanted at a time. There is always at least one command, if it has arrived. */
+/** The maximum size of one batch. A batch always has at least one command, if one has arrived. */
 export interface Helping {
   readonly commands: number;
   readonly bytes: number;
@@ -40,12 +40,12 @@ export class Inbox {
     this.#parser = new RequestParser(limits);
   }
 
-  /** How much is here. */
+  /** The bytes buffered. */
   get bytes(): number {
     return this.#parser.buffered + this.#heldBackBytes;
   }
 
-  /** The same with what an unfinished command has announced. */
+  /** The bytes buffered, counting an unfinished command at its announced length. */
   get expectedBytes(): number {
     return Math.max(this.#parser.buffered, this.#parser.announced) + this.#heldBackBytes;
   }
@@ -55,7 +55,7 @@ export class Inbox {
     return this.#parser.announced;
   }
 
-  /** For the commands that are not taken yet. */
+  /** Sets the limits for the commands that have not been taken yet. */
   limitTo(limits: RequestLimits): void {
     this.#parser.limits = limits;
   }
@@ -75,13 +75,13 @@ export class Inbox {
     this.#isRead = false;
   }
 
-  /** These are the next ones again. */
+  /** Puts commands back, so that `take` returns them next. */
   holdBack(commands: readonly WireRequest[]): void {
     this.#heldBack = commands;
     this.#heldBackBytes = commands.reduce((sum, { size }) => sum + size, 0);
   }
 
-  /** The next commands, or what comes instead of one; an empty list if there is neither. */
+  /** The next commands, or the next offence; an empty list if there is neither. */
   take(most: Helping, isStranger: boolean): readonly WireRequest[] | Offence {
     const heldBack = this.#heldBack;
     if (heldBack.length > 0) {

@@ -71,7 +71,7 @@ const endsWord = (byte: number): boolean => byte === SPACE || byte === TAB || by
 class Cutter {
   readonly #line: Buffer;
   #at = 0;
-  /** As long as the line. No argument is longer, since escapes only make it shorter. */
+  /** Scratch space for one argument. The line's length is enough, since escapes only shorten the text. */
   readonly #built: Buffer;
 
   constructor(line: Buffer) {

@@ -1,6 +1,6 @@
 /**
- * Joins lists that come one by one into the answer that they are together: `*2 a b` and `*1 c` are `*3 a b c`. Maps and sets
- * of RESP3 are joined in the same way.
+ * Concatenates RESP lists that arrive one by one into a single reply: `*2 a b` and `*1 c` become `*3 a b c`. RESP3 maps
+ * and sets are joined in the same way.
  *
  * Each list is copied as it comes, so that no turn has to copy all of them.
  */
@@ -11,7 +11,7 @@ const LINE_END = '\r\n';
 /** Room for `*2000000` and its line end, in front of the elements. */
 const HEAD_BYTES = 16;
 
-/** The lists that follow may have longer elements, by so much. */
+/** The safety factor for the size estimate, since later lists may have longer elements. */
 const MARGIN = 1.1;
 
 export class JoinedLists {
@@ -20,7 +20,10 @@ export class JoinedLists {
   #mark = '*';
   #count = 0;
 
-  /** How much memory it needs with this list, and with those that follow if this is the end of `share` of all. */
+  /**
+   * The buffer size needed for this list and, by estimate, all later ones. `share` is the fraction of the reply that is
+   * complete with this list.
+   */
   bytesWith(list: Buffer, share: number): number {
     const { length } = this.#bytes;
     const end = this.#end + list.length;
@@ -42,7 +45,7 @@ export class JoinedLists {
     this.#count += length;
   }
 
-  /** To be called once, when all are there. */
+  /** The joined reply. To be called once, after all lists were added. */
   take(): Buffer {
     const head = `${this.#mark}${this.#count}${LINE_END}`;
     const from = HEAD_BYTES - head.length;

@@ -10,11 +10,11 @@
 export interface Places {
   readonly max: number;
   readonly taken: number;
-  /** How many of those that are taken belong to the client's host. */
+  /** How many of the taken places belong to the client's host. */
   readonly takenByHost: number;
 }
 
-/** Kept for clients on the server's own machine. */
+/** The number of places reserved for clients on the server's own machine. */
 const KEPT = 32;
 
 export function hasPlace(isLocal: boolean, { max, taken, takenByHost }: Places): boolean {

@@ -26,7 +26,10 @@ export interface Request {
   readonly args: readonly Buffer[];
   /** The command as a RESP array, even if it was an inline command. */
   readonly raw: Buffer;
-  /** For statistics and the slow log, where `rename-command` gives its name another meaning. Set by the dispatcher. */
+  /**
+   * The arguments with the real command name, if `rename-command` applies. Set by the dispatcher, for statistics and
+   * the slow log.
+   */
   realArgs?: readonly Buffer[];
 }
 
@@ -34,9 +37,9 @@ export const requestOf = (args: readonly Buffer[]): Request => ({ args, raw: enc
 
 export interface RequestLimits {
   readonly argumentBytesMax: number;
-  /** The same for a command that is a RESTORE, or may carry one. Left out: no more than for others. */
+  /** The argument limit for a command that is a RESTORE, or may wrap one. Defaults to `argumentBytesMax`. */
   readonly payloadBytesMax?: number;
-  /** Redis' `proto-max-bulk-len`: a longer argument breaks the stream. Left out: 512 MiB. */
+  /** Redis' `proto-max-bulk-len`: a longer argument breaks the stream. Defaults to 512 MiB. */
   readonly bulkBytesMax?: number;
   readonly argumentsMax: number;
   /** The limit for the whole command as a RESP array. */
@@ -65,7 +68,7 @@ export type Parsed =
 
 type Excess = Omit<Extract<Parsed, { kind: 'oversized' }>, 'kind'>;
 
-/** A client that has not logged in needs no longer commands. The limits are those of Redis. */
+/** The limits for a client that has not logged in, as in Redis. Logging in needs no more. */
 const STRANGER_ARGUMENTS_MAX = 10;
 const STRANGER_ARGUMENT_BYTES_MAX = 16 * 1024;
 
@@ -73,7 +76,7 @@ const STRANGER_ARGUMENT_BYTES_MAX = 16 * 1024;
 export const BULK_BYTES_SANE = 512 * 1024 * 1024;
 const ARGUMENTS_SANE = 2_147_483_647;
 
-/** No `proto-max-bulk-len` is lower. */
+/** The minimum of `proto-max-bulk-len`. */
 export const BULK_BYTES_LEAST = 1024 * 1024;
 
 /** More digits than any valid length has, and few enough for a number to hold them exactly. */
@@ -119,7 +122,7 @@ export class WireRequest implements Request {
   }
 }
 
-/** More than all wrappers of a RESTORE have together. */
+/** More arguments than all `PIAZZA` wrappers around a RESTORE have together. */
 const WRAPPED_WORDS_MAX = 32;
 
 export class RequestParser {
@@ -227,7 +230,7 @@ export class RequestParser {
     return this.#finish();
   }
 
-  /** For the body of an argument, with which the command has `total` bytes. */
+  /** Waits for the body of an argument. `total` is the command's size up to the end of that argument. */
   #await(length: number, total: number): 'more' {
     this.#announced = total;
     this.#expected = this.#missing === 1 ? total : expectedWith(length, total);
@@ -249,7 +252,10 @@ export class RequestParser {
     return undefined;
   }
 
-  /** Only the payload of `RESTORE key ttl` may be longer than a value. Other words become strings, which V8 ends at 512 MiB. */
+  /**
+   * Only the payload of `RESTORE key ttl` may be longer than a value. Other arguments become strings, which V8 limits
+   * to 512 MiB.
+   */
   #mayBePayload(length: number): boolean {
     const { data, start } = this.#window;
     const words = Array.from({ length: Math.min(this.#noted / 2, WRAPPED_WORDS_MAX) }, (_, index) => {

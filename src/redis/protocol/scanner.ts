@@ -52,7 +52,7 @@ const formOf: Readonly<Record<keyof typeof SIGN, Form>> = {
 
 /** The form for each possible first byte. */
 const FORMS: readonly (Form | undefined)[] = Array.from({ length: 256 }, (_, byte) => {
-  const names = Object.keys(formOf) as (keyof typeof SIGN)[]; // These are the keys of the record above.
+  const names = Object.keys(formOf) as (keyof typeof SIGN)[]; // `Object.keys` loses the keys' type.
   const name = names.find((candidate) => SIGN[candidate] === byte);
   return name === undefined ? undefined : formOf[name];
 });

@@ -1,12 +1,12 @@
 /**
- * Shares out what may be open at a time, over all connections of a server: commands without an answer, or their bytes.
+ * Shares a server's limit on *open* (unanswered) commands, or on their bytes, among its connections.
  *
  *     much is free       a connection may take all of it
  *     little is free     a connection with less than its share goes on, one with more waits for answers
  *
- * A new command waits for nearly everything that is open. So a few clients that send writes without end would delay
- * everybody else's, if each of them could have as much open as a client that is alone. A smaller limit for each connection
- * would slow down that one.
+ * A new command waits for nearly everything that is open. So if every connection could use the whole limit, a few
+ * clients that write without end would delay everybody else. A smaller fixed limit per connection would slow down a
+ * client that is alone.
  */
 
 /** What all connections have open together. */
@@ -24,7 +24,7 @@ export class Pool {
   }
 }
 
-/** The part of one connection. */
+/** One connection's share of a pool. */
 export class Share {
   readonly #pool: Pool;
   #own = 0;

@@ -28,7 +28,7 @@ export const SIGN = {
 /** `JSON.RESP` nests as deeply as its document, which has 128 levels, and may stand in the reply to a transaction. */
 export const DEPTH_MAX = 160;
 
-/** No status, error or number is longer. Without a limit, a line that never ends would fill the memory. */
+/** The maximum length of a status, error or number. Without a limit, a line that never ends would fill the memory. */
 export const LINE_BYTES_MAX = 64 * 1024;
 
 /** More digits than any valid length has. */

@@ -35,9 +35,9 @@ interface BackpressureDeps {
 }
 
 interface Sender {
-  /** Of a transaction. */
+  /** The bytes queued in an open transaction. */
   readonly keptBytes: number;
-  /** Whether its last answer waits for what others bring, which may be for ever. */
+  /** Whether the client is in a blocking command, which may wait for ever. */
   readonly isBlocked: boolean;
 }
 
@@ -47,12 +47,15 @@ export class Backpressure {
   readonly #open: Open;
   readonly #deps: BackpressureDeps;
   readonly #intake: Intake;
-  /** How much was sent unasked and may not have been read yet. */
+  /** The bytes of push messages that may not have been read yet. */
   #pushed = 0;
-  /** The largest message among that. There is room for two such beyond the limit: one is read while the next one comes. */
+  /**
+   * The largest unread push message. Two of this size are allowed beyond the limit: one being read while the next
+   * arrives.
+   */
   #largestPushed = 0;
   #pace: Pace | undefined;
-  /** Undefined: it has never had one. */
+  /** Created at the connection's first large command. */
   #large: LargeCommand | undefined;
 
   constructor(answers: AnswerQueue<WireRequest>, inbox: Inbox, open: Open, deps: BackpressureDeps) {
@@ -63,7 +66,7 @@ export class Backpressure {
     this.#intake = new Intake(deps.limits.commandsMax, LONG_MS);
   }
 
-  /** A deferred command was answered after so long. */
+  /** Records how long a deferred command took. */
   onAnswered(tookMs: number): void {
     this.#intake.onAnswered(tookMs, this.#answers.length);
   }
@@ -75,7 +78,7 @@ export class Backpressure {
     return this.#pace.admits();
   }
 
-  /** Whether it leaves more replies unread than one who is throttled may. Any less never stalls it. */
+  /** Whether a throttled client leaves too many replies unread. A smaller amount never stalls a connection. */
   isHoarding(isStranger: boolean, outputBytes: number): boolean {
     return this.#isThrottled(isStranger) && outputBytes >= this.#deps.limits.outputPauseBytes / 2;
   }
@@ -91,9 +94,9 @@ export class Backpressure {
   }
 
   /**
-   * To be called when commands have come, or are answered. If the client has to wait, `resume` is called afterwards. Another
-   * server's link never waits: its command was admitted there, and many are behind it. A client that is blocked keeps its turn
-   * only for the commands before that.
+   * Updates the admission of large commands. Call it when commands arrive or are answered. If the client has to wait,
+   * `resume` is called afterwards. Another server's link never waits: its command was admitted there, and many others
+   * are queued behind it. A blocked client keeps its admission only for the commands before the blocking one.
    */
   noteLarge({ keptBytes, isBlocked }: Sender, isServer: boolean, resume: Work): void {
     const answers = this.#answers;
@@ -116,7 +119,7 @@ export class Backpressure {
     this.#open.largeBytes = 0;
   }
 
-  /** Whether servers have answered enough for another command. */
+  /** Whether enough outstanding commands have been answered to accept another. */
   hasServers(isStalled: boolean): boolean {
     const { length, requestBytes } = this.#answers;
     if (this.#open.isOverBudget(length) || this.#pace?.isWaiting === true || this.awaitsAdmission)
@@ -134,7 +137,7 @@ export class Backpressure {
     return this.#inbox.bytes >= limits.requestBytesMax || !holdings.isRoomy;
   }
 
-  /** Counts bytes that the client has not asked for. False: too many of them are waiting. */
+  /** Counts the bytes of a push message. Returns false if too many are unread. */
   admitsPush(more: number, outputBytes: number, isSubscriber: boolean): boolean {
     const { guard, limits } = this.#deps;
     this.#pushed = Math.min(this.#pushed, outputBytes) + more;

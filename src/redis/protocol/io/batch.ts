@@ -26,12 +26,12 @@ export class Batch {
     return command;
   }
 
-  /** The one that was claimed last. */
+  /** The command that was claimed last. */
   get last(): WireRequest | undefined {
     return this.#commands[this.#claimed - 1];
   }
 
-  /** How many milliseconds the command has taken that is answered now. */
+  /** The milliseconds taken by the command that is being answered. Starts timing the next one. */
   lap(): number {
     const before = this.claimedAt;
     this.claimedAt = performance.now();

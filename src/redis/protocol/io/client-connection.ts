@@ -31,9 +31,9 @@ export interface ClientHandler {
   opened(): void;
   /** The complete replies of one read of the socket, as bytes. */
   replies(replies: readonly Buffer[]): void;
-  /** A long command or reply gets on, though no reply is complete yet. */
+  /** Called when a long command or reply makes progress, though no reply is complete yet. */
   progressed?(): void;
-  /** `why` is a phrase for people. */
+  /** `why` is a human-readable reason. */
   closed(why: string): void;
 }
 
@@ -44,9 +44,9 @@ export interface Login {
 
 /** What a server may want before it serves a client. */
 export interface Entry {
-  /** Undefined: the connection is not encrypted. */
+  /** Undefined for an unencrypted connection. */
   readonly tls?: ConnectionOptions | undefined;
-  /** As whom to log in, before anything else is sent. A password need not be text. */
+  /** The credentials, which are sent before anything else. The password may be binary. */
   readonly login?: { readonly user: string; readonly password: string | Buffer } | undefined;
 }
 
@@ -168,7 +168,7 @@ const told = (reply: Buffer, refusal: Buffer): Buffer => (startsWith(reply, NO_A
 
 const UNKNOWN_AUTHORITY = "the server's certificate is signed by an authority that is not known here";
 
-/** Nothing listens there. */
+/** The reason given when nothing listens at the address. */
 export const CONNECTION_REFUSED = 'connection refused';
 
 const REASONS: Readonly<Record<string, string>> = {
@@ -189,9 +189,9 @@ const REASONS: Readonly<Record<string, string>> = {
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNKNOWN_AUTHORITY,
 };
 
-/** For the name of an error of the system, such as `ECONNRESET`. */
+/** A readable reason for a system error code such as `ECONNRESET`. */
 export const reasonOfCode = (code: string): string => REASONS[code] ?? code;
 
-/** An error of OpenSSL has a phrase of its own, without numbers around it. */
+/** A readable reason for an error. OpenSSL errors have one in `reason`, without their numeric codes. */
 export const reasonOf = (error: Error & { readonly reason?: string }): string =>
   REASONS[codeOf(error) ?? ''] ?? error.reason ?? messageOf(error);

@@ -11,7 +11,7 @@ import {
 import type { Holder } from '../holdings.ts';
 import type { ConnectionLimits } from './shared.ts';
 
-/** A look takes about a millisecond with ten thousand clients. */
+/** The interval between checks. One check takes about a millisecond with ten thousand clients. */
 const LOOK_MS = 250;
 
 const NONE = { hardBytes: Infinity, softBytes: Infinity, softMs: 0 };
@@ -31,7 +31,7 @@ export class ClientGuard<One extends Holder & Limited> {
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  /** `clients` can be gone through again and again. */
+  /** `clients` must be iterable repeatedly. */
   constructor(
     { slowMs, pushedBytesMax }: ConnectionLimits,
     clients: Iterable<One>,
@@ -70,7 +70,7 @@ export class ClientGuard<One extends Holder & Limited> {
     return true;
   }
 
-  /** To be called when its input has grown, unless that waits only because the server is busy. */
+  /** To be called when a client's input buffer has grown, unless it grew only because the server is busy. */
   checkInput(client: One): void {
     if (client.inputBytes <= this.limits.inputBytesMax || isServer(client)) return;
     this.dismissals.overInputLimit += 1;

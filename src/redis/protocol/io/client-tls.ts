@@ -1,5 +1,5 @@
 /**
- * TLS at the ports for clients. Two kinds of visitors agree on keys there:
+ * TLS at the client ports. There are two kinds of handshake:
  *
  *     clients                   by this server's certificate, if it has one (`certificate.ts`)
  *     servers of the cluster    by the secret that they share (`cluster-secret.ts`)
@@ -18,31 +18,34 @@ import type { Log } from '../../../common/io/log.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
 import type { Agreed, Encryption } from './tls-or-plain.ts';
 
-/** Clients may be far away, and this server busy. */
+/** The handshake timeout. It is generous, since clients may be far away and this server busy. */
 const HANDSHAKE_MS_MAX = 10_000;
 
 const MIN_VERSION = 'TLSv1.2';
 
-/** Those of TLS 1.3, and those of TLS 1.2 with fresh keys for each connection. */
+/** The default ciphers: those of TLS 1.3, and the TLS 1.2 ciphers with forward secrecy. */
 const CIPHERSUITES = 'TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:TLS_AES_128_GCM_SHA256';
 const CIPHERS = 'ECDHE+AESGCM:ECDHE+CHACHA20';
 
-/** Servers always speak TLS 1.2, with a cipher of their own. Clients that may not speak it find no other. */
+/**
+ * TLS 1.2 stays enabled, since servers always use it, with their own cipher. If clients may not use TLS 1.2, it has no
+ * other cipher.
+ */
 function contextOf(rules: TlsRules): SecureContextOptions {
   const { passphrase, protocols = 'TLSv1.2 TLSv1.3', ciphers = CIPHERS, ciphersuites = CIPHERSUITES } = rules;
-  // What follows `!` could never be added again, and such lists often have `!PSK`.
+  // A cipher excluded with `!` cannot be added again, and cipher lists often have `!PSK`, which servers need.
   const older = protocols.includes('1.2') ? [ciphers.replaceAll('!', '-')] : [];
   return {
     minVersion: MIN_VERSION,
     maxVersion: protocols.includes('1.3') ? 'TLSv1.3' : 'TLSv1.2',
     ciphers: [ciphersuites, ...older, '-PSK', SECRET_CIPHER, '!aNULL'].join(':'),
-    // With a ticket, somebody could come back whose secret or certificate is no longer accepted.
+    // A session ticket would let a client resume after its secret or certificate is no longer accepted.
     secureOptions: constants.SSL_OP_NO_TICKET,
     passphrase,
   };
 }
 
-/** For a port to which only clients come. */
+/** The TLS options for a port that only clients use. */
 function contextWithoutServers(rules: TlsRules): SecureContextOptions {
   const { protocols = MIN_VERSION, ciphers = CIPHERS, ciphersuites = CIPHERSUITES } = rules;
   return {
@@ -68,15 +71,15 @@ export class ClientTls implements Encryption {
   readonly isMutual: boolean;
   /** When the certificate that is shown expires, in milliseconds since 1970. Undefined if there is none. */
   expiresAt: number | undefined;
-  /** It listens nowhere, but is given connections. */
+  /** A TLS server that does not listen, but is handed accepted connections. */
   readonly #server: Server;
-  /** Those that are agreeing on keys, by their two ends. */
+  /** The callbacks of the handshakes in progress, by the connection's two addresses. */
   readonly #agreeing = new Map<string, Agreed>();
   readonly #others: Certified[] = [];
   readonly #context: SecureContextOptions;
   readonly #othersContext: SecureContextOptions;
   #certificate: Certificate | undefined;
-  /** The certificate that it shows, and that of the authority of its clients, if it has them. */
+  /** This server's certificate, and the CA certificate for its clients, if configured. */
   certificates: Readonly<Partial<Record<'server' | 'ca', X509Certificate | undefined>>> = {};
 
   /** @throws an Error with a message for a person if the certificate cannot be used. */
@@ -100,7 +103,7 @@ export class ClientTls implements Encryption {
     this.#server
       .on('secureConnection', (encrypted) => this.#onAgreed(encrypted))
       .on('tlsClientError', (error, encrypted) => {
-        // Whoever only looks whether the port is open goes away at once.
+        // Port probes disconnect at once, and are not worth a warning.
         if (codeOf(error) !== 'ECONNRESET')
           complaints.warn(
             `no encrypted connection with ${encrypted.remoteAddress ?? 'a client'}: ${whyOf(error)}${hint}`,
@@ -111,7 +114,10 @@ export class ClientTls implements Encryption {
     followCertificate({ cert, key, ca }, (certificate) => this.#show(certificate), log);
   }
 
-  /** Shows the certificate at another port, too, and each that takes its place. Undefined if there is none. */
+  /**
+   * A function that installs the certificate, and every renewal of it, at another port. Undefined without a
+   * certificate.
+   */
   get certify(): ((other: Certified) => void) | undefined {
     const certificate = this.#certificate;
     if (certificate === undefined) return undefined;
@@ -135,7 +141,7 @@ export class ClientTls implements Encryption {
     connection.once('close', () => {
       if (this.#agreeing.get(ends) === agreed) this.#agreeing.delete(ends);
     });
-    // A client that ends its side before keys are agreed on has left.
+    // A client that half-closes during the handshake has left.
     connection.allowHalfOpen = false;
     this.#server.emit('connection', connection);
   }
@@ -159,7 +165,7 @@ export const clientTlsOf = (
 /** OpenSSL's own phrase, such as "no shared cipher", without numbers around it. */
 const whyOf = (error: Error & { readonly reason?: string }): string => error.reason ?? error.message;
 
-/** OpenSSL takes a file of authorities in which it finds none. */
+/** The first certificate in the file, if any. OpenSSL accepts a CA file that contains none. */
 function firstIn(file: Buffer | undefined): X509Certificate | undefined {
   try {
     return file && new X509Certificate(file);

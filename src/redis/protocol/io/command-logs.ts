@@ -21,10 +21,10 @@ type Logged = Holder &
 /** Commands that are answered in place are timed together, and may take this long. A lower threshold needs the time of each. */
 const TOGETHER_MS = 1;
 
-/** Neither a command that is answered in place nor its answer is longer. */
+/** The maximum size of a command that is answered in place, and of its answer. */
 const IN_PLACE_BYTES_MAX = 8_192;
 
-/** The words of what only keeps answers back, and is no command. */
+/** The arguments of a placeholder request, which only holds back later answers. */
 export const NO_WORDS: readonly Buffer[] = [];
 
 export class CommandLogs<Client extends Logged> {
@@ -46,14 +46,14 @@ export class CommandLogs<Client extends Logged> {
     const client = this.#client;
     const { user, figures } = client;
     const args = command.realArgs ?? command.args;
-    // Anybody could fill the reports with such names.
+    // Unknown commands are not counted before login, or anybody could fill the statistics with made-up names.
     if (user === undefined && figures?.knows(args) === false) return;
     const error = figures?.note(args, tookMs, replyIn(client.protocol, reply), raw);
     if (error !== undefined) figures?.onError?.(client, args, error);
     if (tookMs >= this.#deps.guard.limits.slowMs) this.#deps.handler.slow?.(client, args, tookMs);
   }
 
-  /** For a command whose answer has come later. Returns how many milliseconds it has taken. */
+  /** Records a command whose answer was deferred. Returns how many milliseconds it took. */
   noteDeferred(command: WireRequest, reply: Reply, raw: Buffer | undefined): number {
     const tookMs = ((micros(performance.now()) - command.takenAt) & MICROS) / 1_000;
     this.#deps.latencies?.note(tookMs);
@@ -61,7 +61,9 @@ export class CommandLogs<Client extends Logged> {
     return tookMs;
   }
 
-  /** For the commands from `start` on, which were answered together. If that was slow, it is reported as the first of them. */
+  /**
+   * Records the commands from `start` on, which were answered together. A slow run is reported under its first command.
+   */
   noteTogether({ bytes, at }: Input, start: number, tookMs: number): void {
     if (tookMs < this.#deps.guard.limits.slowMs) return;
     const request = firstRequestIn(bytes.subarray(start, at), this.#deps.limits.request);

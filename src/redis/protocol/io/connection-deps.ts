@@ -14,7 +14,7 @@ export interface ConnectionDeps<Connection extends Holder & Limited> {
   readonly handler: Handler<Connection>;
   readonly pool: SegmentPool;
   readonly turn: TickEnd;
-  /** For the commands of those who have not logged in. */
+  /** Throttles the commands of clients that have not logged in. */
   readonly throttle: Throttle;
   readonly budget: Budget;
   readonly large: LargeCommands;
@@ -23,7 +23,7 @@ export interface ConnectionDeps<Connection extends Holder & Limited> {
   readonly traffic: Traffic;
   readonly holdings: Holdings<Connection>;
   readonly guard: ClientGuard<Connection>;
-  /** Closes a connection because of its client. `why` is a phrase for people. */
+  /** Disconnects a misbehaving client. `why` is a human-readable reason. */
   readonly cut: (connection: Connection, why: string) => void;
   readonly closed: (connection: Connection) => void;
 }

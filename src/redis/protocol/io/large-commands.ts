@@ -1,11 +1,11 @@
-/** What connects the admission of large commands (`../admission.ts`) with a clock, and with one connection. */
+/** Drives the admission of large commands (`../admission.ts`) with a timer, and tracks it for each connection. */
 import { Admission, type Applicant } from '../admission.ts';
 import { LargeReplies } from './large-replies.ts';
 import type { TickEnd, Work } from './shared.ts';
 
 const LOOK_MS = 250;
 
-/** Of one server. */
+/** One server's admission of large commands and large replies. */
 export class LargeCommands {
   readonly admission: Admission;
   readonly replies: LargeReplies;
@@ -18,7 +18,7 @@ export class LargeCommands {
     this.replies = new LargeReplies(new Admission(2 * bytesMax));
   }
 
-  /** To be called when somebody has to wait. */
+  /** Starts the expiry timer. To be called when a connection has to wait. */
   watch(): void {
     this.#look ??= setTimeout(() => {
       this.#look = undefined;
@@ -30,12 +30,14 @@ export class LargeCommands {
 
 /** The large command or transaction of one connection, from its announcement to its answer. */
 export class LargeCommand {
-  /** 0: there is none. */
+  /** 0 while there is no large command. */
   bytes = 0;
   isWaiting = false;
   readonly #all: LargeCommands;
   readonly #applicant: Applicant;
-  /** It is over when so many answers are written. Undefined: its bytes are still here. */
+  /**
+   * The number of written answers at which the command is over. Undefined while the connection still holds its bytes.
+   */
   #endsAt: number | undefined;
 
   /** `resume` is called in the turn after the wait. */
@@ -47,7 +49,10 @@ export class LargeCommand {
     };
   }
 
-  /** `bytes`: all that the connection has here or has announced. `mayWait`: the rest of an argument is still to be read. */
+  /**
+   * Requests or updates the admission. `bytes`: all that the connection holds or has announced. `mayWait`: part of an
+   * argument is still unread.
+   */
   weigh(bytes: number, mayWait: boolean): void {
     const { admission } = this.#all;
     if (this.#endsAt !== undefined) this.end();
@@ -58,12 +63,15 @@ export class LargeCommand {
     if (this.isWaiting) this.#all.watch();
   }
 
-  /** The server works on it. */
+  /** Notes that the server has begun to work on the command. */
   take(): void {
     this.#all.admission.take(this.#applicant);
   }
 
-  /** Its bytes have left the connection. It ends with the answers that are open now, since EXEC may be among them. */
+  /**
+   * Notes that the connection no longer holds the command's bytes. The admission lasts until all answers now pending
+   * are written, since EXEC may be among them.
+   */
   endBehind({ next, written }: { readonly next: number; readonly written: number }): void {
     this.#endsAt ??= next;
     this.take();

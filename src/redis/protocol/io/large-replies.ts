@@ -17,9 +17,12 @@ export interface Reader {
 
 interface Claim {
   readonly applicant: Applicant;
-  /** `called`: it has room, and its command is about to come again. */
+  /** `called`: the client was admitted, and its command is about to run again. */
   stage: 'waiting' | 'called' | 'reading';
-  /** How many more looks it may stay so. Its key may be gone meanwhile. */
+  /**
+   * For how many more checks the claim may stay `called`. The large reply may never come, if the key was deleted
+   * meanwhile.
+   */
   looksLeft: number;
 }
 

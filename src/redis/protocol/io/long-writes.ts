@@ -1,4 +1,4 @@
-/** What is long is written to a socket in slices, so that it is known whether the other side reads it. */
+/** Writes long buffers to a socket in slices, so that we can tell whether the other side is reading. */
 import { Deque } from '../../../common/util/deque.ts';
 import { SLICE_BYTES, slicesOf } from '../../../common/util/slices.ts';
 
@@ -13,7 +13,7 @@ export class LongWrites {
   /** The bytes passed to `send` that have not been written to the sink yet. */
   waitingBytes = 0;
   readonly #sink: Sink;
-  /** What waits for the slice that is being written. Undefined if there is none. */
+  /** The buffers queued behind the slice that is being written. Undefined while no slice is. */
   #behind: Deque<Buffer> | undefined;
 
   constructor(sink: Sink) {

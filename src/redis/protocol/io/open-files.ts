@@ -4,16 +4,17 @@ import { readFileSync } from 'node:fs';
 import { CLIENTS_MAX } from '../../commands/limits.ts';
 
 /**
- * Files that are not for clients: a quarter, within these bounds. A server needs about fifty for itself, six for each
- * other server, some for the dashboard and for HTTP, and some for clients that are being turned away.
+ * Bounds on the files reserved for other uses than clients, which get a quarter of the limit. A server needs about
+ * fifty for itself, six for each other server, some for the dashboard and HTTP, and some for clients that are being
+ * turned away.
  */
 const OWN_FILES_MIN = 96;
 const OWN_FILES_MAX = 512;
 
-/** With a limit of so many files, there is room for all clients that a server may have. */
+/** The open-file limit that leaves room for the maximum number of clients. */
 export const FILES_ENOUGH = CLIENTS_MAX + OWN_FILES_MAX;
 
-/** The limit of this process. Node has raised it as far as it may. Infinity: it is not known here. */
+/** The open-file limit of this process, which Node has already raised as far as it may. Infinity if unknown. */
 export function filesMax(): number {
   if (process.platform !== 'linux') return Infinity;
   const [, soft] = /^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1')) ?? [];

@@ -12,12 +12,12 @@ import type { RespWriter } from '../writer.ts';
 import type { Traffic } from './shared.ts';
 
 /**
- * A socket is given so much at once, and more when it has sent that. The system takes milliseconds for a few megabytes, and others
+ * The most that is given to a socket at once. The system takes milliseconds to send a few megabytes, so other clients
  * are served in between.
  */
 const SENDING_BYTES_MAX = 256 * 1024;
 
-/** Without reading any of its last answers, a client keeps the connection for so long. */
+/** How long a closing connection is kept while the client reads none of its last answers. */
 const FLUSH_MS_MAX = 30_000;
 
 /**
@@ -36,9 +36,9 @@ export class Outlet {
   readonly #writer: RespWriter;
   readonly #accounts: Accounts;
   readonly #backlog = new Backlog();
-  /** Nothing more is written after this. */
+  /** Once set, nothing more is written. */
   isEnding = false;
-  /** Since the connection began. */
+  /** The bytes written since the connection opened. */
   writtenBytes = 0;
   #cut: NodeJS.Timeout | undefined;
 
@@ -59,8 +59,8 @@ export class Outlet {
   }
 
   /**
-   * Passes on what was written. This may close connections, even this one, if too much is waiting. Returns whether it is to be
-   * called again in the next turn: the system has taken everything at once, and then no socket tells.
+   * Sends what was written. This may close connections, even this one, if too much is unread. Returns true if it must
+   * be called again in the next turn, because the system took everything at once and so no drain event will come.
    */
   send(): boolean {
     const { size } = this.#writer;
@@ -90,7 +90,10 @@ export class Outlet {
     this.send();
   }
 
-  /** The client has been sent everything, or gets no more time to take it. */
+  /**
+   * Destroys the socket after `LINGER_MS`. Called when everything has been sent, or the client gets no more time to
+   * read.
+   */
   linger(): void {
     clearTimeout(this.#cut);
     this.#cut = setTimeout(() => this.#socket.destroy(), LINGER_MS).unref();

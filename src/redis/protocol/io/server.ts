@@ -93,12 +93,12 @@ const BACKLOG = 511;
  */
 const KEEP_ALIVE_MS = 300_000;
 
-/** Linux takes no more. */
+/** The longest keep-alive time that Linux accepts. */
 const KEEP_ALIVE_MS_MAX = 32_767_000;
 
 /**
- * A client that gets one of the last numbers for files is turned away. So the server can still open its own, and the client
- * is told, which would be impossible without a file.
+ * The number of file descriptors kept in reserve: a client that gets one of them is turned away. So the server can
+ * still open its own files, and can still send the client an error, which needs a descriptor.
  */
 const LAST_FILES = 16;
 
@@ -111,7 +111,7 @@ const REFUSED_MAX = 16;
 
 const tooMany = encodeReply(tooManyClients, 2);
 
-/** Places beyond `maxclients`: for other servers, and for those who may turn out to be one. */
+/** Extra connections beyond `maxclients`, for other servers and for connections that may turn out to be a server's. */
 const SURPLUS_MAX = 256;
 
 const IDLE_LOOK_MS = 500;
@@ -121,7 +121,7 @@ export interface RespServer {
   readonly sockets: Sockets['kind'];
   readonly connections: ReadonlyMap<number, RespConnection>;
   readonly connectionsMax: number;
-  /** Whether it listens at an address beyond loopback. */
+  /** Whether the server listens at an address other than loopback. */
   readonly isExposed: boolean;
   /** How many clients were accepted since the start, and how many were turned away because there were too many. */
   readonly accepted: number;
@@ -133,10 +133,12 @@ export interface RespServer {
    * together. Resolves with the port.
    */
   listenForReads(port: number): Promise<number>;
-  /** Listens for clients at one more address. `isTlsRequired`: whatever is so at the first. */
+  /** Listens for clients at one more address. `isTlsRequired` demands TLS there, even if the first address does not. */
   listenAt(address: Address, isTlsRequired?: boolean): Promise<void>;
   listenAtPath(place: UnixPlace): Promise<void>;
-  /** Redis' `maxclients`: those that are connected stay. Returns how many there are files for, which may be fewer. */
+  /**
+   * Sets Redis' `maxclients`; connected clients stay. Returns the effective limit, which the open-file limit may lower.
+   */
   limitClients(max: number): number;
   /** Redis' `proto-max-bulk-len`. */
   limitBulks(bytesMax: number): void;
@@ -158,13 +160,13 @@ export interface RespServerOptions {
   readonly limits?: Partial<RespLimits> | undefined;
   /** Notes how long commands took that were not answered at once. */
   readonly latencies?: Latencies;
-  /** `net`: Node's own. `auto`, if left out: the fastest that work here. */
+  /** The socket implementation. `net` is Node's own; `auto`, the default, picks the fastest that works here. */
   readonly sockets?: 'auto' | 'net' | undefined;
-  /** Left out: nobody is told why clients are cut off. */
+  /** Logs why clients are cut off. */
   readonly log?: Pick<Log, 'warn'> | undefined;
-  /** Gives the id of the next client. Left out: they are counted from 1. */
+  /** Gives the id of the next client. By default, ids count up from 1. */
   readonly nextId?: (() => number) | undefined;
-  /** Left out: everybody speaks in plain text. */
+  /** Without this, all connections are plain text. */
   readonly encryption?: Encryption | undefined;
 }
 
@@ -233,7 +235,7 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
     follow: (wanted) => clients.guard.follow(wanted),
     dismissals: clients.guard.dismissals,
     close: async () => {
-      // A closed door takes no settings.
+      // The list is emptied, since later settings must not be applied to a closed listener.
       for (const door of doors.splice(0)) door.close();
       await clients.close();
     },
@@ -245,10 +247,10 @@ const required = (encryption: Encryption): Encryption => ({
   begin: (connection, agreed) => encryption.begin(connection, agreed),
 });
 
-/** What is so for all who come to one port. */
+/** The properties of the port at which a client arrived. */
 interface Entrance {
   readonly isForReads: boolean;
-  /** They must use TLS. */
+  /** Whether clients must use TLS. */
   readonly isEncrypted: boolean;
 }
 
@@ -256,12 +258,12 @@ class Clients {
   readonly connections = new Map<number, RespConnection>();
   readonly guard: ClientGuard<RespConnection>;
   #connectionsMax: number;
-  /** Undefined: only the connections are limited, whoever is behind them. */
+  /** `maxclients`. If undefined, only the total of connections is limited, whether of clients or servers. */
   #clientsMax: number | undefined;
   readonly #surplus = new Map<RespConnection, Surplus>();
   readonly #openedAt = new WeakMap<RespConnection, number>();
   #idleLook: NodeJS.Timeout | undefined;
-  /** Whether servers have to prove that they are. */
+  /** Whether servers must authenticate with the cluster's secret. */
   readonly #hasSecret: boolean;
   readonly #deps: ConnectionDeps<RespConnection>;
   readonly #cuts: SeldomLine | undefined;
@@ -365,7 +367,9 @@ class Clients {
     return [...this.connections.values()].filter(isClient).length >= max;
   }
 
-  /** A younger one may be a server, or a client that is about to log in. */
+  /**
+   * Whether the connection has had enough time to log in. A younger one may be a server, or a client that is about to.
+   */
   #isLingering(connection: RespConnection): boolean {
     return (
       !this.#surplus.has(connection) &&
@@ -382,14 +386,17 @@ class Clients {
     });
   }
 
-  /** Tells the client that there are too many. `why`: the error of the system that would follow. */
+  /** Tells the client that there are too many clients. `why` is the system error that accepting more would cause. */
   turnAway(socket: ClientSocket, { isEncrypted }: Entrance, why?: string): void {
     this.rejected += 1;
     turnAway(socket, isEncrypted, () => this.#hurry(socket));
     if (why !== undefined) this.onRefused(why);
   }
 
-  /** The client has been told. Each keeps a file open, so if there are many, the first must go. */
+  /**
+   * Tracks a refused client that has been sent its error. Each holds a file descriptor, so the oldest is closed if
+   * there are many.
+   */
   #hurry(refused: ClientSocket): void {
     this.#refused.push(refused);
     if (this.#refused.length > REFUSED_MAX) this.#refused.shift()?.destroy();
@@ -403,7 +410,7 @@ class Clients {
     );
   }
 
-  /** Whether there is a place for one more client, if need be that of a stranger. */
+  /** Whether there is room for one more client, if need be by closing one that has not logged in. */
   #hasRoom(isNear: boolean, places: Places): boolean {
     if (hasPlace(isNear, places)) return true;
     return hasPlace(isNear, { ...places, taken: places.taken - 1 }) && this.#expelStranger();
@@ -455,7 +462,10 @@ class Clients {
   }
 }
 
-/** A client that must use TLS only understands the answer once keys are agreed on, and so when it has asked something. */
+/**
+ * Sends the error and closes the connection. A TLS client can read it only after the handshake, so it is told at its
+ * first request.
+ */
 function turnAway(socket: ClientSocket, isEncrypted: boolean, told: () => void): void {
   const cut = setTimeout(() => socket.destroy(), REFUSED_MS);
   let isTold = false;

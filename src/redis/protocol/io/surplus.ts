@@ -16,7 +16,7 @@ interface SurplusDeps {
   readonly onRefused: () => void;
 }
 
-/** The handler of one such connection. */
+/** The handler of one connection beyond `maxclients`. */
 export class Surplus implements RespHandler {
   readonly #deps: SurplusDeps;
   #isAdmitted = false;
@@ -27,7 +27,7 @@ export class Surplus implements RespHandler {
   }
 
   opened(connection: RespConnection): void {
-    // A server would have spoken by then.
+    // A server sends its first command within this time.
     this.#timer = setTimeout(() => {
       this.#deps.onRefused();
       connection.destroy();

@@ -4,9 +4,9 @@
  *     0x16 ─► Node's TLS takes the connection over, and its bytes arrive here decrypted
  *     else ─► the plain socket goes on as it is, or the client is told to use TLS
  *
- * Whoever uses the socket does not notice any of this. So a slave needs no more ports, everything that names one stays as it
- * is, and clients can be changed over one by one. A handshake ends with the server's certificate, or with the secret of the
- * cluster as a pre-shared key. Only servers can do the latter, and so a slave knows its gateways.
+ * This is transparent to the socket's user. So a slave needs no extra port, no address changes, and clients can switch
+ * to TLS one by one. A handshake uses either the server's certificate, or the cluster's secret as a pre-shared key.
+ * Only servers can do the latter, which is how a slave recognises its gateways.
  */
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
@@ -27,15 +27,15 @@ const needsTls = encodeReply(
 );
 
 export interface Encryption {
-  /** Whether clients must use it. */
+  /** Whether clients must use TLS. */
   readonly isRequired: boolean;
-  /** Agrees on keys with a client. If that fails, the connection is closed, and `agreed` is not called. */
+  /** Runs the TLS handshake. If it fails, the connection is closed, and `agreed` is not called. */
   begin(connection: Socket, agreed: Agreed): void;
 }
 
 export type Agreed = (encrypted: TLSSocket, isFromServer: boolean) => void;
 
-/** For a Unix socket, where nobody needs it. Since nobody can prove the secret there, nobody passes for a server. */
+/** Refuses TLS, which a Unix socket does not need. Nobody can prove the secret there, so nobody counts as a server. */
 export const noEncryption: Encryption = {
   isRequired: false,
   begin: (connection) => void connection.destroy(),
@@ -47,9 +47,9 @@ export class TlsOrPlain implements ClientSocket {
   isFromServer = false;
   readonly #encryption: Encryption;
   readonly #plain: PlainSocket;
-  /** Undefined while keys are agreed on. Nothing is written then, for the client has not said anything yet. */
+  /** Undefined during the handshake. Nothing is written then, since the client has sent no command yet. */
   #socket: ClientSocket | undefined;
-  /** The connection meanwhile. */
+  /** The raw socket during the handshake. */
   #unready: Socket | undefined;
   #stage: 'new' | 'open' | 'refused' = 'new';
 
