@@ -3,8 +3,9 @@
  *
  *     PIAZZA RELAY MESH from to ─► +MESH ─► frames in both directions, none of them answered
  *
- * Slaves of the release before take the greeting for that of a gateway's relay, and answer `+OK`. `to` names one start of a server,
- * and only other servers are told a gateway's name. So no client gets past its password in this way.
+ * Slaves of the previous release take the greeting for that of a gateway's relay, and answer `+OK`. `to` names one run
+ * of a server, and only other servers learn a gateway's name. So a client cannot use this greeting to bypass the
+ * gateway's password.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';

@@ -1,4 +1,4 @@
-/** For a dispatcher that has no other server to tell anything. */
+/** Creates the `PubSub` of a dispatcher that has no other servers to talk to. */
 import type { Clock } from '../../common/runner.ts';
 import { ScriptBook } from '../scripting/script-book.ts';
 import { Settings } from '../session/config/settings.ts';

@@ -36,8 +36,8 @@ export interface Listener {
   /** The number of the next answer. While a command is being handled, this is the answer to that command. */
   readonly nextAnswer: number;
   /**
-   * Sends such bytes at once, in front of the answers that are still to come and before any other client is answered.
-   * If the answer with the number `behind` is one of these, they are sent a second time after it.
+   * Sends a push message at once, ahead of the pending answers and before any other client is answered. If answer
+   * number `behind` is still pending, the message is sent a second time after it.
    */
   pushFirst(bytes: Buffer, behind: number): void;
 }
@@ -49,13 +49,13 @@ export interface Message {
   readonly payload: Buffer;
 }
 
-/** Names as strings with one character per byte. `last`: the number that its last subscription got. */
+/** One listener's subscriptions, with one character per byte. `last` is the sequence number of the latest one. */
 type Names = Record<Listening, TextSet> & { weight: number; last: number };
 
-/** Hears that a name has a subscriber more or less, and returns a number that rises. */
+/** Called when a name gains or loses a subscriber. Returns the sequence number of that change. */
 type Counting = (kind: Listening, name: string, change: 1 | -1) => number;
 
-/** What a subscription takes besides its name. */
+/** The memory that a subscription takes besides its name. */
 const SUBSCRIPTION_BYTES = 256;
 
 const weightOf = (name: string): number => SUBSCRIPTION_BYTES + name.length;
@@ -68,7 +68,7 @@ const NOTHING = new TextSet();
 const KEYSPACE = '__keyspace@';
 const KEYEVENT = '__keyevent@';
 
-/** The channels for a change of this name in a database, and for this event there. */
+/** The prefixes of a database's keyspace and keyevent channels. */
 export const keyspaceOf = (database: number): Buffer => Buffer.from(`${KEYSPACE}${database}__:`);
 export const keyeventOf = (database: number): Buffer => Buffer.from(`${KEYEVENT}${database}__:`);
 
@@ -156,7 +156,7 @@ export class Channels<L extends Listener = Listener> {
     return this.#names.get(listener)?.[kind] ?? NOTHING;
   }
 
-  /** The bytes that its subscriptions take. */
+  /** The memory that a listener's subscriptions take. */
   weightOf(listener: L): number {
     return this.#names.get(listener)?.weight ?? 0;
   }
@@ -166,14 +166,14 @@ export class Channels<L extends Listener = Listener> {
     return this.#listeners[kind].size;
   }
 
-  /** Those who get the messages of this channel. */
+  /** The listeners that get this channel's messages, by name or by pattern. */
   listenersOf(kind: 'channel' | 'shard', name: string): readonly L[] {
     const patterns = kind === 'shard' ? [] : this.#listeners.pattern.matching(name);
     const byPattern = patterns.flatMap(([, all]) => [...all]);
     return [...new Set([...(this.#listeners[kind].get(name) ?? []), ...byPattern])];
   }
 
-  /** Those whose last subscription got a higher number. */
+  /** The listeners whose latest subscription has a sequence number above `number`. */
   listenersAfter(number: number): readonly L[] {
     return [...this.#names.values()].flatMap(({ listener, last }) => (last > number ? [listener] : []));
   }
@@ -195,13 +195,13 @@ export class Channels<L extends Listener = Listener> {
 
 const NOTIFICATION = /^__key(?:space|event)@(\d+)__:/;
 
-/** Undefined unless this is a channel for changes of keys. */
+/** The database of a keyspace notification channel; undefined for any other channel. */
 function databaseToldIn(channel: string): number | undefined {
   const digits = channel.startsWith('__key') ? NOTIFICATION.exec(channel)?.[1] : undefined;
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** What tells of a `database` goes only to users who have it. */
+/** Pushes a message to the listeners. A notification about a `database` goes only to users with access to it. */
 function send(
   listeners: ReadonlySet<Listener> | undefined,
   [word, ...parts]: readonly [string, ...Buffer[]],

@@ -1,14 +1,17 @@
 /**
- * A SUBSCRIBE or PSUBSCRIBE in a transaction, from before the transaction runs until the command has its turn. Whoever sees the
- * transaction's writes may publish at once, and in Redis the client would get that message. So this listens in the client's place,
- * and keeps the messages. If the transaction does not run, the client gets none of them.
+ * Stands in for a SUBSCRIBE or PSUBSCRIBE in a transaction, from before the transaction runs until that command does.
+ * Whoever sees the transaction's writes may publish at once, and in Redis the client would get that message. So this
+ * subscribes on the client's behalf, and buffers the messages. If the transaction does not run, the client gets none of
+ * them.
  */
 import type { Listener } from './channels.ts';
 
-/** As much as Redis keeps for a subscriber that does not read. With more, the client is cut off. */
+/**
+ * The limit for buffered messages, as Redis has for a subscriber that does not read. Beyond it, the client is cut off.
+ */
 const BYTES_MAX = 32 << 20;
 
-/** Whom messages are sent to, and who is cut off if it may have missed one. */
+/** A listener that can be disconnected if it may have missed a message. */
 export interface Subscriber extends Listener {
   closeAfterReplies(): void;
 }
@@ -21,7 +24,7 @@ export class EarlySubscription implements Subscriber {
   readonly #messages: Buffer[] = [];
   #bytes = 0;
 
-  /** `protocol`: that of the client after the transaction. */
+  /** `protocol` is the version of RESP that the client will use after the transaction. */
   constructor(client: Subscriber, protocol: 2 | 3) {
     this.#client = client;
     this.protocol = protocol;
@@ -45,7 +48,7 @@ export class EarlySubscription implements Subscriber {
     this.#client.closeAfterReplies();
   }
 
-  /** The client has subscribed itself. */
+  /** Passes the buffered messages to the client, once its own subscription is in place. */
   handOver(): void {
     for (const bytes of this.#messages.splice(0)) this.#client.push(bytes);
   }

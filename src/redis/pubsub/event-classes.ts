@@ -17,7 +17,7 @@ const classes: readonly (readonly [letter: string, events: RegExp])[] = [
 
 const classOf = (event: string): string => classes.find(([, events]) => events.test(event))?.[0] ?? 'g';
 
-/** `wanted`: the setting in its normal form, where `A` stands for all classes but these two. */
+/** `wanted` is the normalised setting, in which `A` stands for all classes except `n` and `m`. */
 export function isWanted(wanted: string, event: string): boolean {
   const letter = classOf(event);
   return wanted.includes(letter) || (wanted.includes('A') && letter !== 'n' && letter !== 'm');

@@ -24,7 +24,7 @@ export interface Item {
   readonly value: Buffer;
 }
 
-/** A server numbers all its items in one row, so the numbers that one peer gets have gaps. */
+/** A server numbers its items for all peers in one sequence, so the numbers that one peer gets have gaps. */
 export interface NumberedItem extends Item {
   readonly number: number;
 }
@@ -41,7 +41,7 @@ const ITEM_BYTES = 256;
 
 export const weightOf = ({ name, value }: Item): number => ITEM_BYTES + name.length + value.length;
 
-/** Texts have one character for each byte. */
+/** Makes an item from strings with one character per byte. */
 export const itemOf = (kind: string, name = '', value = ''): Item => ({
   kind,
   name: Buffer.from(name, 'latin1'),

@@ -1,5 +1,5 @@
 /**
- * The other machines of one Redis, as the mesh reaches them: what they are told and asked about their clients (protocol, M6).
+ * Asks and informs the other machines that act as one Redis about their clients, over the mesh (protocol, M6).
  *
  *     ask ─► every machine that may have clients ─┬─ it answers
  *                                                 ├─ it is dead, or of an earlier version ─► it does not count
@@ -12,7 +12,7 @@
  * | `answer` | that number | a reply, in RESP |
  * | `part` | | the beginning of the next value, which is too long for one item |
  *
- * It does not know what questions and other items mean.
+ * This file does not interpret questions or other items.
  */
 import { addTo } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -23,20 +23,20 @@ import { encodeReply } from '../protocol/writer.ts';
 import { type Item, itemOf, numberIn } from './frames.ts';
 import type { Mesh } from './mesh.ts';
 
-/** A link takes no longer argument than a client may send. */
+/** The size of the parts of a long value. A link accepts no longer argument than a client may send. */
 const PART_BYTES = 1 << 20;
 
-/** With so much on its way to a machine, what can be done without is not added: the mesh would drop that machine. */
+/** The backlog above which optional items are not sent to a machine, so that the mesh does not drop it. */
 const CONGESTED_BYTES = 32 << 20;
 
-/** An answer like this is always sent. */
+/** An answer below this size is sent even to a congested machine. */
 const SHORT_BYTES = 1_024;
 
 const UNKNOWN = 'the other machines';
 
 /** The dispatcher that has the clients. */
 export interface Participant {
-  /** What a machine must know that may have missed items. */
+  /** The items that bring a machine up to date if it may have missed some. */
   allShared(): readonly Item[];
   /** `then` is called once, perhaps later. */
   answer(words: readonly Buffer[], machine: string, then: (answer: Reply) => void): void;
@@ -52,13 +52,13 @@ export interface Question {
   readonly isConclusive?: (answer: Reply) => boolean;
   /** Machines that owe an earlier answer beyond its time are not asked. */
   readonly skipsLate?: boolean;
-  /** Hears of each answer as it comes, before any later item of that machine. */
+  /** Called with each answer as it arrives, before any later item from that machine. */
   readonly onAnswer?: (answer: Reply, machine: string) => void;
 }
 
 export interface Outcome {
   readonly answers: readonly Reply[];
-  /** Those that may live and have not answered, as people name them. */
+  /** The display names of the machines that may be alive and have not answered. */
   readonly silent: readonly string[];
 }
 
@@ -74,11 +74,11 @@ export class Machines {
   readonly #mesh: Mesh;
   readonly after: Clock['after'];
   #participant: Participant | undefined;
-  /** Those that take part, and are not dropped. */
+  /** The machines that have sent a `clients` item, and have not been dropped. */
   readonly #known = new Set<string>();
   readonly #late = new Set<string>();
   readonly #parts = new Map<string, Buffer[]>();
-  /** A client waits for each. */
+  /** The open questions by number. A client waits for each, which bounds them. */
   readonly #open = new Map<number, Open>();
   #number = 0;
 
@@ -87,7 +87,7 @@ export class Machines {
     this.after = after;
   }
 
-  /** For a peer that is met. */
+  /** The items to send to a newly connected peer. */
   get items(): readonly Item[] {
     return this.#participant === undefined ? [] : [itemOf('clients'), ...this.#participant.allShared()];
   }
@@ -116,7 +116,7 @@ export class Machines {
     this.#mesh.tell(machine, { kind, name, value: value.subarray(at) });
   }
 
-  /** For what a machine can do without if it is far behind. */
+  /** Sends an optional item to all machines, except those that are far behind. */
   tellAll(item: Item): void {
     for (const machine of this.#mesh.peers) if (!this.isCongested(machine)) this.tell(machine, item);
   }
@@ -137,7 +137,7 @@ export class Machines {
     else this.#participant.heard(item, machine);
   }
 
-  /** Machines may have come or gone. */
+  /** To be called when machines may have joined or left. */
   review(): void {
     const present = this.#mesh.peers;
     const candidates = this.#candidates;
@@ -149,7 +149,7 @@ export class Machines {
     }
   }
 
-  /** Until a server's table is complete, it is not known whether it takes part. */
+  /** The machines to ask. They include servers whose table is incomplete, since these may turn out to take part. */
   get #candidates(): readonly string[] {
     return this.#mesh.living.filter((name) => this.#known.has(name) || !this.#mesh.hasTableOf(name));
   }
@@ -201,5 +201,5 @@ export class Machines {
   }
 }
 
-/** A name in the mesh is that of the slave, and the nonce of its start. */
+/** Extracts the slave's id from a mesh name, which also has the nonce of the slave's current run. */
 export const slaveIn = (name: string): string => name.replace(/\/[^/]*$/, '');

@@ -6,10 +6,11 @@
  *                 ▲                                                              │ silent, dead, or too far behind
  *                 └────────────────────────── a link opens ◄───────── dropped ◄──┘
  *
- * A peer is one start of a server. Two peers may have several links, since both dial. Each sends on its newest one, and begins
- * there with the first item that is not acknowledged. So a link that breaks loses nothing.
+ * A peer is one run of a server process; its *table* is its subscriptions. Two peers may have several links, since both
+ * dial. Each sends on its newest link, starting with the first unacknowledged item. So a broken link loses nothing.
  *
- * It knows no sockets and no clients. Time passes only in ticks, so a process that was busy itself does not blame its peers.
+ * The mesh knows no sockets and no clients. Time passes only in ticks, so a process that was busy itself does not blame
+ * its peers.
  *
  * Invariants
  *   1. A peer's items are applied once, and in the order of their numbers.
@@ -34,24 +35,24 @@ import { Subscriptions } from './subscriptions.ts';
 export const TICK_MS = 100;
 
 /**
- * How long a peer may be silent that is not on our list: a gateway, as a slave meets it. Gateways run no long scripts, and
- * answers to scripts that publish wait for this, so it is shorter than a request may take.
+ * The silence timeout for a peer that is not on our list, which is how a slave sees a gateway. Gateways run no long
+ * scripts, and replies to scripts that publish wait this long, so it is shorter than the request timeout.
  */
 export const GATEWAY_TIMEOUT_MS = 2_000;
 
-/** Such a peer dials again at once if it lives. */
+/** The timeout for an unlisted peer that has no link. If it is alive, it redials at once. */
 const REDIAL_MS_MAX = 500;
 
-/** More than the largest transaction. A peer that is further behind is dropped. */
+/** The unacknowledged backlog at which a peer is dropped. It exceeds the largest transaction. */
 const BEHIND_BYTES_MAX = 384 << 20;
 
-/** So many peers are remembered. Beyond that the oldest that were dropped are taken to have ended. */
+/** The maximum number of peers remembered. Beyond it, the oldest dropped peers are assumed to have ended. */
 const PEERS_MAX = 1_024;
 
 const NO_LIST: ReadonlyMap<string, number> = new Map();
 
 export interface Link {
-  /** Hands the frame to the system at once, if that takes it. */
+  /** Writes the frame at once, if the operating system accepts it. */
   send(frame: Frame): void;
   close(): void;
 }
@@ -64,59 +65,59 @@ interface ChannelGap {
 /** Subscribers that may have missed a message. */
 export type Gap =
   | ChannelGap
-  /** Those whose last subscription has a higher number. */
+  /** All subscribers whose latest subscription has a sequence number above `number`. */
   | { readonly kind: 'after'; readonly number: number };
 
 export interface MeshEvents extends Pick<Clock, 'after'> {
   /** Runs `then` at the end of this turn. */
   soon(then: () => void): void;
-  /** A message of a peer. */
+  /** Delivers a peer's message to the local subscribers. */
   deliver(message: Message): void;
   cutOff(gap: Gap): void;
   /** An item that a peer has passed to `share` or `tell`. */
   shared(item: Item, peer: string): void;
-  /** What a peer must know that may have missed such items. */
+  /** The items that bring a peer up to date if it may have missed shared items. */
   allShared(): readonly Item[];
   /** `peers` or `isComplete` may have changed. */
   met(): void;
   /** Whether the cluster says that this peer may be busy with long work, such as a script on a loaded machine (B2). */
   isBusy(peer: string): boolean;
-  /** For the log. */
+  /** Reports a dropped peer, for the log. */
   dropped(peer: string, why: string): void;
 }
 
 interface Peer {
   readonly name: string;
-  /** The newest is last. */
+  /** The open links, newest last. */
   links: Link[];
-  /** Undefined: it is dropped. */
+  /** The outgoing items; undefined while the peer is dropped. */
   stream: Stream | undefined;
-  /** Undefined until it begins to send one. */
+  /** The peer's subscriptions; undefined until it begins to send them. */
   table: Subscriptions | undefined;
   isComplete: boolean;
-  /** The number of its last item that we have applied, and whether it is still to be told. */
+  /** The number of the peer's last item that we have applied, and whether we still have to acknowledge it. */
   received: number;
   isAckDue: boolean;
-  /** It knows our subscriptions up to this number, or sends us every message. */
+  /** The peer knows our subscriptions up to this item number, or else sends us every message. */
   acknowledged: number;
-  /** Set until it has acknowledged what it has missed: the messages with higher numbers. */
+  /** The peer may have missed the messages above this number. Cleared once it has acknowledged being told so. */
   missedAfter: number | undefined;
-  /** The last of the items that tell it so. */
+  /** The number of the last item of the greeting that tells the peer what it has missed. */
   toldUpTo: number;
   silentMs: number;
-  /** Nothing listens at its address. */
+  /** Whether the peer's address refuses connections. */
   isRefused: boolean;
-  /** The messages that it has announced and not settled, by the numbers of these items. */
+  /** The messages that the peer has announced and not settled, by the number of their `pending` item. */
   readonly pending: Map<number, Gap>;
 }
 
 export class Mesh {
-  /** Of all clients of this process. */
+  /** The subscriptions of all clients of this process. */
   readonly own = new Subscriptions();
   readonly #events: MeshEvents;
   readonly #recent = new RecentChannels();
   readonly #peers = new Map<string, Peer>();
-  /** Those that are not dropped. */
+  /** The peers that are not dropped. */
   readonly #present = new Set<Peer>();
   /** The servers that should be there, and how long each may be silent. */
   #listed: ReadonlyMap<string, number> = NO_LIST;
@@ -135,17 +136,17 @@ export class Mesh {
     return tables;
   }
 
-  /** The names of those that are not dropped. */
+  /** The names of the peers that are not dropped. */
   get peers(): readonly string[] {
     return [...this.#present].map(({ name }) => name);
   }
 
-  /** Whether it was told which servers should be there. */
+  /** Whether the mesh has been told which servers to expect. */
   get hasList(): boolean {
     return this.#listed !== NO_LIST;
   }
 
-  /** Those that are not dropped, and those that are dropped and may live nevertheless. */
+  /** The names of the peers that may be alive, including dropped ones. */
   get living(): readonly string[] {
     const listed = [...this.#listed.keys()].filter((name) => this.#peers.get(name)?.isRefused !== true);
     return [...new Set([...this.peers, ...listed])];
@@ -165,7 +166,7 @@ export class Mesh {
     return [...this.#present].every(({ isComplete }) => isComplete);
   }
 
-  /** The servers that should be there, each with the time for which it may be silent. One that leaves the list is dropped. */
+  /** Sets the servers to expect, each with its silence timeout. A server that leaves the list is dropped. */
   follow(listed: ReadonlyMap<string, number>): void {
     const before = this.#listed;
     this.#listed = listed;
@@ -191,7 +192,7 @@ export class Mesh {
     peer.links = peer.links.filter((other) => other !== link);
   }
 
-  /** Nothing listens at its address. */
+  /** Notes that the peer's address has refused a connection. */
   refused(name: string): void {
     const peer = this.#peers.get(name);
     if (peer?.links.length !== 0 || peer.isRefused) return;
@@ -236,7 +237,7 @@ export class Mesh {
     if (peer?.stream !== undefined) this.#add(peer, this.#numbered(item));
   }
 
-  /** Sends a message to the peers that have subscribers for it. The receipt counts these. */
+  /** Sends a message to the peers that have subscribers for it. The receipt counts those subscribers. */
   publish({ isShard, channel, payload }: Message, receipt: Receipt): void {
     const name = channel.toString('latin1');
     const item = this.#numbered({ kind: isShard ? 'spublish' : 'publish', name: channel, value: payload });
@@ -250,8 +251,8 @@ export class Mesh {
   }
 
   /**
-   * These may become due. Peers cut off their subscribers if they drop us before the returned function is called, which is done
-   * when they are published or void.
+   * Announces messages that may be published soon. Call the returned function once they are published or cancelled. A
+   * peer that drops us before then cuts off its subscribers of these channels.
    */
   announce(messages: readonly Message[]): () => void {
     const told: (readonly [Peer, number])[] = [];
@@ -269,7 +270,10 @@ export class Mesh {
     };
   }
 
-  /** These may be due, and will never be published. Their subscribers are cut off, here and at all peers. */
+  /**
+   * Reports messages that perhaps should have been published, but never will be. Their subscribers are cut off, here
+   * and at all peers.
+   */
   missed(messages: readonly Message[]): void {
     for (const gap of channelsOf(messages)) {
       this.share(itemOf('missed', gap.name, gap.kind));
@@ -283,7 +287,7 @@ export class Mesh {
     for (const peer of [...this.#present]) this.#flush(peer);
   }
 
-  /** It is done when all peers have what they were told so far. */
+  /** Returns a receipt that is done when all peers have acknowledged everything sent so far. */
   confirm(): Receipt {
     const receipt = new Receipt();
     for (const { stream } of this.#present) stream?.expect(receipt, 0);
@@ -345,7 +349,7 @@ export class Mesh {
     this.#flushSoon();
   }
 
-  /** What was sent on the link before may be lost, an acknowledgement too. */
+  /** Resends everything unacknowledged, and our own acknowledgement, since the previous link may have lost them. */
   #switchLink(peer: Peer): void {
     peer.stream?.rewind();
     peer.isAckDue = true;
@@ -381,7 +385,9 @@ export class Mesh {
     else table?.set(kind, item.name.toString('latin1'), numberIn(item.value) ?? 0);
   }
 
-  /** We will not hear what has become of its announcements. */
+  /**
+   * Cuts off the subscribers of the peer's announced messages, since we will never learn whether they were published.
+   */
   #abandonPending({ pending }: Peer): void {
     for (const gap of pending.values()) this.#events.cutOff(gap);
     pending.clear();
@@ -460,11 +466,11 @@ export class Mesh {
   }
 }
 
-/** Whether it owes us something: a link, its table, or an acknowledgement. */
+/** Whether we are waiting for the peer's link, table, or acknowledgement. */
 const isAwaited = ({ links, isComplete, stream }: Peer): boolean =>
   links.length === 0 || !isComplete || (stream?.bytes ?? 0) > 0;
 
-/** Each once. */
+/** The distinct channels of these messages. */
 function channelsOf(messages: readonly Message[]): readonly ChannelGap[] {
   const found = new KeyMap<ChannelGap, string>();
   for (const { isShard, channel } of messages) {

@@ -7,7 +7,7 @@
 import { KeyMap } from '../../common/util/key-map.ts';
 import { matchesExactly } from '../commands/glob.ts';
 
-/** More of a prefix is not indexed. That bounds the look-ups for one channel. */
+/** The maximum length of an indexed prefix, which bounds the look-ups for one channel. */
 const PREFIX_MAX = 128;
 
 function prefixOf(pattern: string): string {
@@ -52,7 +52,7 @@ export class PatternMap<Value> {
     this.#countLength(prefix, -1);
   }
 
-  /** The patterns that match this channel, among those that begin with at least so many literal characters. */
+  /** The patterns that match this channel, among those that begin with at least `literalMin` literal characters. */
   matching(channel: string, literalMin = 0): readonly (readonly [pattern: string, value: Value])[] {
     const found: (readonly [string, Value])[] = [];
     for (const length of this.#lengths.keys()) {

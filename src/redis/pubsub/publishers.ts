@@ -14,7 +14,7 @@ import type { Pausable } from '../session/client/client-pause.ts';
 import type { PubSub } from './pubsub.ts';
 
 export interface Publisher extends Pausable {
-  /** How many of its answers are still to come. */
+  /** How many of the client's answers are still to come. */
   readonly pending: number;
   subscriptions: number;
   /** The number of the next answer, and of the first one that is not written yet. */
@@ -24,11 +24,13 @@ export interface Publisher extends Pausable {
   onAnswered?: (() => void) | undefined;
   reply(reply: Reply): void;
   defer(blocks?: boolean): Ticket;
-  /** Keeps back all further answers until the returned function is called. So many bytes count as unanswered meanwhile. */
+  /**
+   * Holds back all further answers until the returned function is called. Meanwhile `bytes` count as unanswered input.
+   */
   withhold(bytes: number): () => void;
 }
 
-/** A command that publishes, and has an open place among the answers. */
+/** A publishing command whose answer is still pending. */
 interface Publication {
   readonly answer: number;
   /** Undefined until its transaction has run. */
@@ -39,7 +41,7 @@ interface Publication {
 /** A connection with unanswered publications. */
 interface Line {
   readonly waiting: Deque<Publication>;
-  /** Those that wait, and those that are on their way. */
+  /** The number of publications that are waiting or in flight. */
   open: number;
   isHeldBack: boolean;
   isClosed: boolean;
@@ -53,7 +55,7 @@ export class Publishers {
     this.#pubsub = pubsub;
   }
 
-  /** Whether `holds` is false for all. */
+  /** Whether `holds` would return false for every client. */
   get isIdle(): boolean {
     return this.#lines.size === 0 && !this.#pubsub.isStarting;
   }
@@ -89,8 +91,8 @@ export class Publishers {
   }
 
   /**
-   * For the messages of a script or a transaction, before it is answered or deferred. The returned function must be told
-   * whether it has run.
+   * Reserves a place in the client's order for the messages of a script or transaction, before that is answered or
+   * deferred. The returned function must be called with whether it has run.
    */
   reserve(client: Publisher, messages: readonly Message[]): (hasRun: boolean) => void {
     const answer = client.nextAnswer;
@@ -105,7 +107,7 @@ export class Publishers {
     };
   }
 
-  /** The same for a script that has run. `client`: undefined if it has left. */
+  /** Like `reserve`, for a script that has already run. `client` is undefined if it has disconnected. */
   reserveFor(client: Publisher | undefined, messages: readonly Message[]): () => void {
     if (messages.length === 0) return () => undefined;
     if (client === undefined) return () => void this.#pubsub.publish(messages);
@@ -144,7 +146,7 @@ export class Publishers {
     return line;
   }
 
-  /** Sends those before which nothing else is unanswered. */
+  /** Sends the waiting publications that no other kind of unanswered command precedes. */
   #send(client: Publisher, line: Line): void {
     for (let first = line.waiting.at(0); first?.messages !== undefined; first = line.waiting.at(0)) {
       if (client.pending > line.open && client.firstUnwritten < first.answer) return;

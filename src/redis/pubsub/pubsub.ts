@@ -5,7 +5,8 @@
  *     a client or a script ── publish ─┬─► the subscribers of each dispatcher here
  *                                      └─► `mesh.ts` ─► those of other servers
  *
- * While the cluster has a server of the release before, messages take the way that it knows instead of the mesh (`Relaying`).
+ * While the cluster has a server of the previous release, messages use that release's relay (`Relaying`) instead of the
+ * mesh.
  */
 import { TextSet } from '../../common/util/text-set.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -24,10 +25,10 @@ import { RunningScripts } from './running-scripts.ts';
 import { SETTING_KINDS, SharedSettings } from './shared-settings.ts';
 import { SharedUsers } from './shared-users.ts';
 
-/** How much of the newest scripts a server gets that connects later. */
+/** The maximum size of the newest scripts that are sent to a server when it connects. */
 const SCRIPT_BYTES_MAX = 8 << 20;
 
-/** The name of the item for a text of `SCRIPT LOAD`. */
+/** The item name that marks a script from `SCRIPT LOAD`. */
 const LOADED = 'loaded';
 
 const scriptItem = ({ text, isLoaded }: BookText): Item => itemOf('script', isLoaded ? LOADED : '', text);
@@ -42,7 +43,7 @@ export const isShared = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffe
 export interface SubscriberSet {
   /** Returns how many times the message was sent. */
   deliver(message: Message): number;
-  /** Closes their connections, and returns how many they are. */
+  /** Disconnects the subscribers that may have missed a message, and returns their number. */
   cutOff(gap: Gap): number;
 }
 
@@ -51,12 +52,12 @@ export interface Relaying {
   /** Whether there is a server that gets messages in no other way. */
   isNeeded(): boolean;
   send(message: Message): void;
-  /** How many were not sent to a slave, because it had not taken the earlier ones. */
+  /** How many messages were not sent to a slave, because it had not read the earlier ones. */
   readonly missed?: number;
 }
 
 export interface PubSubOptions extends Pick<Clock, 'after'> {
-  /** Of this start of the server. Without one, no other server can reach it. */
+  /** The name of this run of the server. Without one, no other server can reach it. */
   readonly name?: string;
   /** Runs `then` at the end of this turn. */
   readonly soon: (then: () => void) => void;
@@ -75,7 +76,7 @@ export class PubSub {
   readonly dispatchers = new Set<SubscriberSet>();
   relaying: Relaying | undefined;
   readonly #options: PubSubOptions;
-  /** Defined while this process starts, with what waits for that. */
+  /** The callbacks that wait for startup to finish; undefined when the process is not starting. */
   #starting: (() => void)[] | undefined;
   #isListKnown = (): boolean => true;
   readonly #settings: SharedSettings;
@@ -110,18 +111,18 @@ export class PubSub {
     this.#settings = new SharedSettings(options.settings, (item) => this.mesh.share(item));
   }
 
-  /** Whether it has still to meet the other servers. Until then it does not know their subscribers and scripts. */
+  /** Whether this server has yet to meet the others. Until then it does not know their subscribers and scripts. */
   get isStarting(): boolean {
     return this.#starting !== undefined;
   }
 
-  /** It is starting until it knows which other servers there are, and has met them. */
+  /** Begins the startup phase, which lasts until this server knows which others there are, and has met them. */
   expectPeers(isListKnown: () => boolean): void {
     this.#starting = [];
     this.#isListKnown = isListKnown;
   }
 
-  /** Only those that it knows by now are waited for. */
+  /** Makes startup wait only for the servers that are known by now. */
   expectNoMore(): void {
     this.#isListKnown = () => true;
     this.#lookIfStarted();
@@ -166,7 +167,7 @@ export class PubSub {
     return this.mesh.tables.reduce((sum, table) => sum + table.countOf(kind, name), 0);
   }
 
-  /** How many names have a subscriber. Those of the largest table are not gone through. */
+  /** How many names have a subscriber at any server. Avoids iterating over the largest table. */
   sizeOf(kind: Listening): number {
     const [largest, ...others] = this.mesh.tables
       .map((table) => table.of(kind))

@@ -2,7 +2,7 @@
 import type { Ticket } from '../protocol/answer-queue.ts';
 
 export class Receipt {
-  /** Final when it is done. Subscribers at a peer that was dropped do not count. */
+  /** The subscribers reached; final once the receipt is done. Subscribers at a dropped peer do not count. */
   count = 0;
   #missing = 0;
   #then: (() => void) | undefined;
@@ -11,7 +11,7 @@ export class Receipt {
     return this.#missing === 0;
   }
 
-  /** Runs `then` when it is done, at once if it is. Only one caller may wait. */
+  /** Runs `then` when the receipt is done, or at once if it already is. Only one caller may wait. */
   whenDone(then: () => void): void {
     if (this.isDone) then();
     else this.#then = then;
@@ -22,7 +22,7 @@ export class Receipt {
     this.#missing += 1;
   }
 
-  /** One of them has come, for so many subscribers, or will never come. */
+  /** Records an acknowledgement for `count` subscribers, or one that will never come. */
   settle(count: number): void {
     this.count += count;
     this.#missing -= 1;
@@ -30,7 +30,7 @@ export class Receipt {
   }
 }
 
-/** The answer is given when the receipt is done. */
+/** Wraps a ticket so that its answer waits until the receipt is done. */
 export const afterReceipt = (receipt: Receipt, ticket: Ticket): Ticket => ({
   answer: (reply) => receipt.whenDone(() => ticket.answer(reply)),
   answerRaw: (bytes) => receipt.whenDone(() => ticket.answerRaw(bytes)),

@@ -4,16 +4,19 @@
  */
 import { type Item, itemOf } from './frames.ts';
 
-/** Some thousand channels. Beyond that all are forgotten, and a peer that was away has missed any of them. */
+/**
+ * The memory limit: some thousand channels. Beyond it all are forgotten, and a peer that was away is told that it may
+ * have missed any channel.
+ */
 const BYTES_MAX = 1 << 20;
 
-/** What a channel takes besides its name. */
+/** The memory that a channel takes besides its name. */
 const CHANNEL_BYTES = 128;
 
 export class RecentChannels {
   readonly #last = { channel: new Map<string, number>(), shard: new Map<string, number>() };
   #bytes = 0;
-  /** The last message whose channel is not known any more. */
+  /** The number of the last message whose channel was forgotten. */
   #forgotten = 0;
 
   note(isShard: boolean, channel: string, number: number): void {
@@ -28,7 +31,7 @@ export class RecentChannels {
     this.#forgotten = number;
   }
 
-  /** What a peer is told that has got no message with a higher number than this. */
+  /** The `missed` items for a peer that has received no message above this number. */
   missedAfter(number: number): readonly Item[] {
     if (this.#forgotten > number) return [itemOf('missed', '', 'all')];
     return Object.entries(this.#last).flatMap(([kind, channels]) =>

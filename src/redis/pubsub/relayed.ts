@@ -31,12 +31,12 @@ export function messageOf(words: readonly Reply[]): Message | undefined {
 /** Approximately the memory that a message needs while it waits. */
 export const weightOf = ({ channel, payload }: Message): number => 128 + channel.length + payload.length;
 
-/** The same for the name of a key. */
+/** Approximately the memory that a key's name needs while it waits. */
 export const weightOfKey = ({ length }: Key): number => 64 + length;
 
 const CHANGES = Buffer.from('changes');
 
-/** `server`: the name in the marks of the gateway that gets them. */
+/** Encodes changes for a gateway. `server` is that gateway's name in marks; only its own marks are included. */
 export function wordsOfChanges(changes: readonly KeyChange[], server?: string): readonly Buffer[] {
   const words: Buffer[] = [CHANGES];
   for (const { key: name, events, by } of changes) {
@@ -63,7 +63,7 @@ export function changesFrom(words: readonly Reply[]): readonly KeyChange[] | und
   return changes;
 }
 
-/** No event is a number, or begins with `@`. */
+/** Parses `[database] [@mark] events…`. This is unambiguous, since no event is a number or begins with `@`. */
 function changeFrom(name: Key, text: string): KeyChange {
   const events = text === '' ? [] : text.split(' ');
   const database = /^\d{1,5}$/.test(events[0] ?? '') ? Number(events.shift()) : 0;

@@ -20,9 +20,9 @@ export class RunningScripts {
   readonly #mesh: Mesh;
   readonly #after: Clock['after'];
   #own: LongScripts | undefined;
-  /** By the names of their servers. */
+  /** The long scripts of other servers, by server name. */
   readonly #others = new Map<string, LongScript>();
-  /** By their numbers. A client waits for each. */
+  /** The callbacks of the open kill requests, by number. A client waits for each, which bounds them. */
   readonly #kills = new Map<string, (isKilled: boolean) => void>();
   #number = 0;
   #cancelReview = (): void => undefined;
@@ -32,13 +32,13 @@ export class RunningScripts {
     this.#after = after;
   }
 
-  /** These are the scripts of this server. */
+  /** Registers this server's long scripts, and announces their changes from now on. */
   follow(own: LongScripts): void {
     this.#own = own;
     own.onChange = () => this.#announce(own);
   }
 
-  /** One that runs here; with `isAnywhere`, or at another server. */
+  /** A long script that runs at this server or, with `isAnywhere`, at any server. */
   running(isAnywhere: boolean): LongScript | undefined {
     const own = this.#own?.scripts[0];
     return own !== undefined || !isAnywhere ? own : this.#others.values().next().value;
@@ -58,12 +58,12 @@ export class RunningScripts {
     this.#mesh.confirm().whenDone(() => this.#settle(number, false));
   }
 
-  /** This server is about to stop, and must not wait for them. */
+  /** Kills this server's long scripts, so that a shutdown does not wait for them. */
   killOwn(): void {
     for (const kind of KINDS) this.#own?.kill(kind);
   }
 
-  /** For a peer that is met. */
+  /** The items to send to a newly connected peer. */
   get items(): readonly Item[] {
     const script = this.#own?.scripts[0];
     return [itemOf('long-script', '', script === undefined ? '' : JSON.stringify(script))];
@@ -78,12 +78,15 @@ export class RunningScripts {
     return true;
   }
 
-  /** Peers may have gone. */
+  /** Forgets the scripts of peers that have gone. */
   review(): void {
     for (const peer of this.#others.keys()) if (!this.#mesh.peers.includes(peer)) this.#others.delete(peer);
   }
 
-  /** Nothing says so if a script is not run again, so the others are told once more when it would be overdue. */
+  /**
+   * Tells the peers of this server's long script. No event fires if a paused script is never resumed, so this repeats
+   * when it would be overdue.
+   */
   #announce(own: LongScripts): void {
     this.#cancelReview();
     for (const item of this.items) this.#mesh.share(item);
@@ -93,7 +96,7 @@ export class RunningScripts {
 
   #onScript(text: string, peer: string): void {
     if (text === '') this.#others.delete(peer);
-    else this.#others.set(peer, JSON.parse(text) as LongScript); // A server of the cluster has made it with `items`.
+    else this.#others.set(peer, JSON.parse(text) as LongScript); // Encoded by a peer's `items`.
   }
 
   #onKill(number: string, word: string, peer: string): void {

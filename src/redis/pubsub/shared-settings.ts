@@ -18,7 +18,7 @@ interface Versioned {
   readonly value: string;
 }
 
-/** The kinds of its items. */
+/** The kinds of mesh items that `SharedSettings` handles. */
 export const SETTING_KINDS: readonly string[] = ['setting', 'events', 'rewrite'];
 
 const UNSET: Versioned = { version: 0, value: '' };
@@ -36,7 +36,7 @@ export class SharedSettings {
       this.#note(name, { version: (this.#latest.get(name) ?? UNSET).version + 1, value });
   }
 
-  /** For a peer that is met. */
+  /** The items to send to a newly connected peer. */
   get items(): readonly Item[] {
     const { latest: rewrite } = this.#settings.rewrites;
     const items = Array.from(this.#latest, ([name, latest]) => settingItem(name, latest));
@@ -61,7 +61,7 @@ export class SharedSettings {
   }
 }
 
-/** The events have a kind of their own, which earlier versions know. */
+/** `notify-keyspace-events` has its own kind of item, which earlier versions understand. */
 const settingItem = (name: string, { version, value }: Versioned): Item =>
   name === EVENTS
     ? itemOf('events', `${version}`, value)

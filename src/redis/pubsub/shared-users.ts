@@ -1,5 +1,6 @@
 /**
- * A server that is cut off from the leader, but reaches others, goes on serving. So it gets the users from those (S2).
+ * Spreads ACL users between servers. A server that is cut off from the leader but reaches others keeps serving, so it
+ * gets the users from them (S2).
  *
  *     users-version ─► still behind after a moment? ─► users-wanted ─► users
  */
@@ -16,7 +17,7 @@ export class SharedUsers {
   #version = 0;
   #text = '';
   #isAnnouncing = false;
-  /** The highest version of a peer, while it is waited for. */
+  /** The highest version that a peer has announced, while we wait for the leader to send it. */
   #awaited: number | undefined;
 
   constructor(share: (item: Item) => void, after: Clock['after']) {
@@ -24,12 +25,12 @@ export class SharedUsers {
     this.#after = after;
   }
 
-  /** For a peer that is met. */
+  /** The items to send to a newly connected peer. */
   get items(): readonly Item[] {
     return this.#version === 0 ? [] : [itemOf('users-version', `${this.#version}`)];
   }
 
-  /** From the leader. */
+  /** Records the users that the leader has sent. */
   told(version: number, lines: readonly string[]): void {
     const before = this.#text;
     [this.#version, this.#text] = [version, lines.join('\n')];
@@ -52,7 +53,7 @@ export class SharedUsers {
     for (const item of this.items) this.#share(item);
   }
 
-  /** Once for all that are behind. */
+  /** Announces our version after a delay, once for all peers that are behind. */
   #announceLater(): void {
     if (this.#isAnnouncing) return;
     this.#isAnnouncing = true;

@@ -5,13 +5,16 @@
  *               ▲         │
  *               └─ rewind ┘  the link has changed
  *
- * It knows neither links nor what items mean.
+ * A stream knows neither links nor what items mean.
  */
 import { Deque } from '../../common/util/deque.ts';
 import { type NumberedItem, weightOf } from './frames.ts';
 import type { Receipt } from './receipt.ts';
 
-/** So much may be sent and not acknowledged, and one item more. A link carries that without being cut for it. */
+/**
+ * The limit for sent but unacknowledged bytes, which one item may exceed. A link carries this much without being cut
+ * off.
+ */
 const WINDOW_BYTES = 8 << 20;
 
 /** A frame is handled in one turn, and acknowledged as a whole. */
@@ -20,7 +23,7 @@ const FRAME_BYTES = 1 << 20;
 interface Expected {
   readonly number: number;
   readonly receipt: Receipt;
-  /** The subscribers for whom the acknowledgement stands. */
+  /** The number of subscribers that the acknowledgement confirms. */
   readonly count: number;
 }
 
@@ -32,7 +35,7 @@ export class Stream {
   #sentBytes = 0;
   bytes = 0;
 
-  /** Those that are not acknowledged. */
+  /** The unacknowledged items. */
   get items(): Iterable<NumberedItem> {
     return this.#items;
   }
@@ -42,7 +45,7 @@ export class Stream {
     this.bytes += weightOf(item);
   }
 
-  /** The receipt waits until all items so far are acknowledged. Then it counts so many subscribers more. */
+  /** Makes the receipt wait until all items so far are acknowledged, and then adds `count` subscribers to it. */
   expect(receipt: Receipt, count: number): void {
     const { last } = this.#items;
     if (last === undefined) return;
@@ -83,7 +86,7 @@ export class Stream {
     }
   }
 
-  /** Nothing more will be acknowledged. */
+  /** Settles all open receipts, because nothing more will be acknowledged. */
   abandon(): void {
     for (const { receipt } of this.#expected) receipt.settle(0);
   }

@@ -68,14 +68,17 @@ const SAID_BY_LISTENERS: ReadonlySet<string> = new Set([
 /** The largest number of subscriptions of one connection. */
 export const SUBSCRIPTIONS_MAX = 65_536;
 
-/** Until `notify-keyspace-events` is set, all events are sent, but only to subscriptions that ask for them by this beginning. */
+/**
+ * Until `notify-keyspace-events` is set, all events are sent, but only to channels and patterns that literally begin
+ * with `__key`.
+ */
 const UNSET = { wanted: 'AKE', beginning: '__key' };
 
 interface SubscribersDeps {
   /** Milliseconds since 1970. */
   readonly nowMs: () => number;
   readonly pubsub: PubSub;
-  /** The setting `notify-keyspace-events` of this process. Undefined: it is not set. */
+  /** This process's `notify-keyspace-events`; undefined if it is not set. */
   readonly wantedEvents: () => string | undefined;
   /** Whether nobody may get messages yet. Subscribers that would miss one are cut off. */
   readonly isWithheld?: () => boolean;
@@ -105,13 +108,12 @@ export class Subscribers implements SubscriberSet {
     return this.wantsAllChanges || this.blocked.retrying.size > 0;
   }
 
-  /** The same without blocked clients, who need only those of their keys. */
+  /** Like `wantsChanges`, but ignores blocked clients, which need only the changes of their own keys. */
   get wantsAllChanges(): boolean {
     return this.tracking.isFollowed || this.#channels.keyEvents > 0;
   }
 
-  /** Whether any client of this process wants to know of reads: it monitors them, or tracks what it has read. So may any client
-   * that hears of misses. */
+  /** Whether reads must be reported: for MONITOR, for client-side caching, or for `keymiss` notifications. */
   get noticesReads(): boolean {
     return (
       this.monitors.areAny || this.tracking.isFollowed || this.#deps.wantedEvents()?.includes('m') === true
@@ -125,7 +127,9 @@ export class Subscribers implements SubscriberSet {
     );
   }
 
-  /** Called for every command of a client before it runs. */
+  /**
+   * Called before each command of a client runs. Returns the mark that client-side caching gives the command, if any.
+   */
   markFor(
     client: Spectator,
     spec: CommandSpec,
@@ -205,7 +209,7 @@ export class Subscribers implements SubscriberSet {
     if (!receipt.isDone) receipt.whenDone(client.withhold(0));
   }
 
-  /** `early` listens in the client's place, unless the client listens to this name itself. */
+  /** Subscribes `early` on the client's behalf, unless the client is already subscribed to this name. */
   joinEarly(client: Spectator, early: Subscriber, kind: Listening, name: string): void {
     if (!this.#channels.namesOf(client, kind).has(name)) this.#channels.join(early, kind, name);
   }
@@ -232,7 +236,7 @@ export class Subscribers implements SubscriberSet {
     return 0;
   }
 
-  /** Takes what a slave reports. */
+  /** Handles the key changes that a slave reports. */
   changed(all: readonly KeyChange[], origin = HERE): void {
     if (this.tracking.isFollowed) this.tracking.changed(all, origin);
     const { retrying } = this.blocked;
@@ -266,13 +270,13 @@ export class Subscribers implements SubscriberSet {
     }
   }
 
-  /** Changes may have been missed. */
+  /** Invalidates all client caches and retries blocked clients, because changes may have been missed. */
   missed(): void {
     this.tracking.forgetAll();
     this.blocked.retrying.wake();
   }
 
-  /** Whether the user may receive all that this client receives without asking. */
+  /** Whether the user is permitted to receive all the push messages that this client gets. */
   isFit(client: Spectator, user: User): boolean {
     if (user.mayDoAll) return true;
     const hears = (kind: Listening): boolean =>
@@ -318,7 +322,7 @@ export class Subscribers implements SubscriberSet {
     return client.subscriptions === 0 ? 0 : this.#channels.weightOf(client);
   }
 
-  /** For a connection that has closed or was reset. */
+  /** Ends the subscriptions, tracking and monitoring of a connection that has closed or was reset. */
   forget(client: Spectator): void {
     this.tracking.followers.forget(client);
     if (client.subscriptions > 0) this.#channels.forget(client);
@@ -373,7 +377,7 @@ export class Subscribers implements SubscriberSet {
   }
 }
 
-/** Whether the client will hear of changed keys. These must be on their way before it is answered. */
+/** Whether the command subscribes to key changes. If so, changes must be flowing before it is answered. */
 export function asksForChanges({ name }: CommandSpec, args: readonly Buffer[]): boolean {
   if (name === 'client') return isWord(args[1] ?? EMPTY, 'tracking') && isWord(args[2] ?? EMPTY, 'on');
   const kind = name === 'subscribe' || name === 'psubscribe' ? JOINING[name] : undefined;

@@ -10,7 +10,7 @@ export class Subscriptions {
     shard: new KeyMap<number, string>(),
   };
 
-  /** Only names that have a subscriber. */
+  /** The subscriber counts by name. Names without subscribers are absent. */
   of(kind: Listening): Omit<KeyMap<number, string>, 'set' | 'delete'> {
     return kind === 'pattern' ? this.#counts.pattern.all : this.#counts[kind];
   }

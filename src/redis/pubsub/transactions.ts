@@ -17,7 +17,7 @@ const AT_OWNER = [EVAL, Buffer.from('return redis.call(unpack(ARGV))'), Buffer.f
 
 export const isPublish = ({ name }: CommandSpec): boolean => name === 'publish' || name === 'spublish';
 
-/** Of PUBLISH or SPUBLISH. */
+/** The message of a PUBLISH or SPUBLISH command. */
 export const messageIn = (
   { name }: CommandSpec,
   [, channel = EMPTY, payload = EMPTY]: readonly Buffer[],
@@ -27,7 +27,7 @@ export const messageIn = (
   payload,
 });
 
-/** The same step, whose messages will be published in the order of its commands. */
+/** Rewrites a transaction step so that its messages are published in the order of its commands. */
 export function withMessagesInOrder(step: Step, names: CommandNames): Step {
   if (step.kind !== 'execute' || step.all === undefined) return step;
   const lastScript = step.all.findLastIndex(({ spec }) => isScript(spec));
@@ -38,7 +38,10 @@ export function withMessagesInOrder(step: Step, names: CommandNames): Step {
   return { ...step, all, commands: all.filter(isOnKeys) };
 }
 
-/** The script knows the command by the name that its client does (S6). */
+/**
+ * Wraps a PUBLISH in a script, so that it runs at the owner. The script must use the command name that clients use
+ * (S6).
+ */
 function atOwner({ spec: { name }, args, database = 0 }: Queued, names: CommandNames): Queued {
   const spec = commandOf(EVAL);
   invariant(spec !== undefined, 'EVAL is a command');
