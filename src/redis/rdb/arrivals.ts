@@ -1,8 +1,8 @@
 /**
- * The bytes of a dump as they arrive, with their place and their checksum.
+ * The bytes of a dump as they arrive, with their offset and checksum.
  *
- * What reads them is a generator that pauses when it has taken all that has arrived, and goes on after the next `push`. So
- * nothing needs more memory than what is taken at once.
+ * Readers are generators that pause when they have consumed everything, and continue after the next `push`. So memory
+ * use is limited to what is taken at once.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -12,7 +12,7 @@ import { Crc64 } from './crc64.ts';
 export type Reading<Result> = Generator<undefined, Result, undefined>;
 
 export class Arrivals {
-  /** The length of the longest string that was read over, since somebody set this to 0. */
+  /** The length of the longest string skipped since the caller last set this to 0. */
   longestSkipped = 0;
   #chunk = EMPTY;
   /** What was taken of the chunk, and how far the checksum goes. */
@@ -22,7 +22,7 @@ export class Arrivals {
   #before = 0;
   readonly #checksum = new Crc64();
 
-  /** Only when everything that came before was taken. */
+  /** Adds the next chunk. The previous one must have been consumed completely. */
   push(chunk: Buffer): void {
     this.#sum();
     this.#before += this.#chunk.length;
@@ -40,7 +40,7 @@ export class Arrivals {
     return this.#taken === this.#chunk.length;
   }
 
-  /** Of all that was taken, as it stands in a dump. */
+  /** The checksum of all bytes taken so far, encoded as in a dump. */
   get checksum(): Buffer {
     this.#sum();
     return this.#checksum.bytes;
@@ -51,7 +51,7 @@ export class Arrivals {
     return this.#chunk.subarray(this.#taken);
   }
 
-  /** Without a pause: so many bytes must have come. */
+  /** Takes `count` bytes without pausing. They must have arrived already. */
   takeNow(count: number): Buffer {
     return this.#next(count);
   }
@@ -60,7 +60,7 @@ export class Arrivals {
     noteProgress();
     while (this.isEmpty) yield;
     this.#taken += 1;
-    return this.#chunk[this.#taken - 1] as number; // It is not empty.
+    return this.#chunk[this.#taken - 1] as number; // The loop has waited for a byte.
   }
 
   /** The bytes may share their memory with the chunk. The caller limits their number. */

@@ -1,14 +1,15 @@
 /**
  * The checksum at the end of a Redis dump: CRC-64 with the polynomial of Jones, least significant bit first, from zero.
  *
- * Numbers have no 64 bits, so there are two halves. Eight tables take eight bytes at a time.
+ * JavaScript numbers cannot hold 64 bits, so the checksum is kept in two halves. Eight tables process eight bytes at a
+ * time.
  */
 import { noteProgress } from '../../common/progress.ts';
 
 const POLYNOMIAL = { high: 0x95ac9329, low: 0xac4bc9b5 };
 const TABLES = 8;
 
-/** For the byte `b` that is followed by `n` others: entry `256 * n + b`. */
+/** The lookup tables. Entry `256 * n + b` is for the byte `b` followed by `n` others. */
 const high = new Uint32Array(256 * TABLES);
 const low = new Uint32Array(256 * TABLES);
 
@@ -43,7 +44,10 @@ export class Crc64 {
   #high = 0;
   #low = 0;
 
-  /** As if it had got other bytes in the place of these, which so many have followed. Sums of equal length add up bit by bit. */
+  /**
+   * Corrects the checksum as if `after` had been summed instead of `before`, with `followed` bytes since. This works
+   * because the CRCs of equally long inputs combine by XOR.
+   */
   replace(before: Buffer, after: Buffer, followed: number): void {
     const change = new Crc64().update(Buffer.from(before.map((byte, index) => byte ^ (after[index] ?? 0))));
     const zeros = Buffer.alloc(1 << 16);
@@ -98,7 +102,7 @@ export class Crc64 {
     return copy;
   }
 
-  /** As it stands in a dump. */
+  /** The checksum, encoded as in a dump. */
   get bytes(): Buffer {
     const bytes = Buffer.alloc(8);
     bytes.writeUInt32LE(this.#low >>> 0, 0);

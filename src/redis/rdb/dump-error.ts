@@ -1,7 +1,7 @@
-/** Why a file cannot be read as a dump. The message goes on after the name of the file: "is empty". */
+/** Why a file cannot be read as a dump. The message is meant to follow the file's name, as in "is empty". */
 export class DumpError extends Error {
   override readonly name = 'DumpError';
-  /** It began as a dump, but is not as it was written. */
+  /** Whether the file is a corrupted dump, rather than something else. */
   readonly isDamaged: boolean;
 
   constructor(message: string, { isDamaged = false } = {}) {

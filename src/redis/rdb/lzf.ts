@@ -5,7 +5,7 @@
  *     nnnooooo oooooooo           repeat n + 2 bytes from o + 1 bytes before
  *     111ooooo nnnnnnnn oooooooo  repeat n + 9 bytes from o + 1 bytes before
  *
- * What is repeated may reach into what it makes: from one byte before, it is that byte many times.
+ * A repeat may overlap its own output: with a distance of one, it produces a run of one byte.
  */
 import { allocate } from '../../common/util/large-buffers.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -15,11 +15,11 @@ import { SLICE_BYTES } from '../../common/util/slices.ts';
 const PLAIN_MAX = 0x1f;
 const LONG = 7;
 
-/** What the long step repeats. */
+/** The shortest and longest repeat of the three-byte step. */
 const RUN_MIN = 9;
 const RUN_MAX = 264;
 
-/** For so few bytes, a loop is faster than a call. */
+/** Up to this length, a loop copies faster than a native call. */
 const LOOP_BYTES_MAX = 32;
 
 /** Undefined if these bytes do not expand to exactly this length. */
@@ -27,7 +27,7 @@ export function expanded(packed: Buffer, length: number): Buffer | undefined {
   return expandedInto(isZeroed(length) ? allocate(length) : roomFor(length), packed);
 }
 
-/** The room for a long string begins as zeros, which take no memory as long as they are not written. */
+/** Whether the buffer for a string of this length starts zeroed. Its zeros take no memory until they are written. */
 const isZeroed = (length: number): boolean => length > SLICE_BYTES;
 
 function expandedInto(room: Buffer, packed: Buffer): Buffer | undefined {
@@ -56,7 +56,7 @@ function expandedInto(room: Buffer, packed: Buffer): Buffer | undefined {
   return to === length ? room : undefined;
 }
 
-/** Zero behind the end: whoever reads there finds out when it compares the place with the length. */
+/** Returns 0 past the end. Callers detect an overrun afterwards, by comparing their position with the length. */
 const byteAt = (bytes: Buffer, index: number): number => bytes[index] ?? 0;
 
 function repeat(room: Buffer, start: number, to: number, count: number): void {
@@ -71,7 +71,10 @@ export class RunPacker {
   readonly #room: Buffer;
   #at = 0;
 
-  /** `length`: of the string, which comes in parts of a kilobyte or more on average. The system provides only the memory that is used. */
+  /**
+   * `length` is that of the whole string, whose parts must average a kilobyte or more. The system commits only the
+   * memory that is used.
+   */
   constructor(length: number) {
     this.#room = allocate(length + (length >> 4) + RUN_MAX);
   }

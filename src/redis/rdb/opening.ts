@@ -1,12 +1,14 @@
 /**
- * The first bytes of a dump: `REDIS` and the version of its format in four digits, or `VALKEY` and three. If they are others, they often tell what the
- * file is instead.
+ * The first bytes of a dump: `REDIS` and the format version in four digits, or `VALKEY` and three. Other first bytes
+ * often tell what the file is instead.
  */
 import { damaged, DumpError } from './dump-error.ts';
 
 export const OPENING_BYTES = 9;
 
-/** Both have the same numbers up to format 11, and then give the same numbers to different things. */
+/**
+ * Redis and Valkey share their type numbers up to format 11. After that they use the same numbers for different things.
+ */
 export type Family = 'redis' | 'valkey';
 
 export interface Format {
@@ -29,7 +31,7 @@ export const VERSIONS = {
   valkey: 80,
 } as const;
 
-/** Of a payload, which has only the version. */
+/** The format of a DUMP payload, which gives only a version and no family. */
 export const formatOf = (version: number): Format => ({
   family: version >= VERSIONS.valkey ? 'valkey' : 'redis',
   version,
@@ -40,7 +42,10 @@ export function openingOf(version: number): Buffer {
   return Buffer.from(name + `${version}`.padStart(OPENING_BYTES - name.length, '0'));
 }
 
-/** Whether it may have types that are not known here. All others are read as ever: no format has changed an earlier type. */
+/**
+ * Whether the format is newer than we know, and so may have unknown types. Known types are read as usual: no format has
+ * ever changed one.
+ */
 export const isLater = ({ family, version }: Format): boolean => version > VERSIONS[family];
 
 const unpackFirst = (name: string): string => `is compressed with ${name}: unpack it first`;
@@ -62,7 +67,10 @@ const OTHERS: readonly (readonly [RegExp, string])[] = [
   [/^(\xff\xfe|\xfe\xff|\xef\xbb\xbf|[\t\n\r\x20-\x7e]+$)/, 'is text, and no dump of Redis'],
 ];
 
-/** Throws if no dump begins like this. If there are fewer bytes, the file has no more. */
+/**
+ * Parses the opening, and throws if no dump begins like this. Pass fewer than `OPENING_BYTES` only if the file is that
+ * short.
+ */
 export function formatIn(bytes: Buffer): Format {
   const text = bytes.toString('latin1');
   if (text === '') throw new DumpError('is empty');

@@ -30,7 +30,7 @@ export function payloadOf(value: Value, family?: Family): Buffer {
   );
 }
 
-/** Of a string of this length, which is compressed with LZF. */
+/** The payload for an LZF-compressed string. `length` is the uncompressed length. */
 export function payloadOfPacked(packed: Buffer, length: number): Buffer {
   const head = [Buffer.of(STRING, PACKED), lengthOf(packed.length), lengthOf(length)];
   const bytes = joined([...head, packed, Buffer.alloc(FOOTER_BYTES)]);
@@ -44,7 +44,7 @@ function sealed(bytes: Buffer, at: number, version: number): Buffer {
   return bytes.subarray(0, end + CHECKSUM_BYTES);
 }
 
-/** Whether it has come as it was written, in whichever format. */
+/** Whether the payload's checksum is right, whatever its format version. */
 export function isIntact(payload: Buffer): boolean {
   const end = payload.length - CHECKSUM_BYTES;
   return (
@@ -52,19 +52,19 @@ export function isIntact(payload: Buffer): boolean {
   );
 }
 
-/** What stands before the version. */
+/** The payload without its version and checksum. */
 export const contentOf = (payload: Buffer): Buffer => payload.subarray(0, -FOOTER_BYTES);
 
 export const formatOfPayload = (payload: Buffer): Format =>
   formatOf(payload.readUInt16LE(payload.length - FOOTER_BYTES));
 
-/** Further limits, and who takes the parts of a large value, all but the last. */
+/** Further limits, and the callback that receives all parts of a large value except the last. */
 type InParts = Omit<Limits, 'family' | 'bytesMax'>;
 
-/** Of a payload that is intact; undefined if no Redis has such a value. `bytesMax`: of a string, or of a record. */
+/** Decodes an intact payload; undefined if the value is invalid. `bytesMax` limits a string or a record. */
 export function valueIn(payload: Buffer, bytesMax: number, inParts?: InParts): DumpValue | undefined {
   try {
-    // It only pauses if bytes are missing.
+    // The generator pauses only if the payload is truncated, which gives undefined.
     return readPayload(payload, bytesMax, inParts).next().value;
   } catch (error) {
     if (error instanceof DumpError) return undefined;

@@ -18,20 +18,23 @@ import { putBytes, roomFor } from '../../common/util/short-copy.ts';
 export interface RdbWriter {
   /** The number of the encoding, which stands before the key. */
   readonly numberOf: (record: Buffer) => number;
-  /** The first format that has this encoding. Left out: all that are written have it. */
+  /** The first format version that has this encoding. Absent if every version that we write has it. */
   readonly formatOf?: (record: Buffer) => number;
-  /** How much room it needs at most. */
+  /** An upper bound on the encoded size. */
   readonly bytesMax: (record: Buffer) => number;
-  /** Returns the place behind it. */
+  /** Writes the record at `at`, and returns the position after it. */
   readonly put: (bytes: Buffer, at: number, record: Buffer) => number;
-  /** For a value that comes in several records. */
+  /** Makes a writer for a value that comes in several records. */
   readonly inParts: () => PartsWriter;
 }
 
-/** A dump says how large a value is before its elements. So it gets all records twice, in their order, and keeps none of them. */
+/**
+ * Writes a value of several records in two passes, because a dump gives the size before the elements. It keeps no
+ * record.
+ */
 export interface PartsWriter {
   measure(record: Buffer): void;
-  /** Once all are measured. */
+  /** To be called once all records are measured. */
   head(): ValueHead;
   elementsOf(record: Buffer): Iterable<Buffer>;
   /** What follows the elements. */
@@ -39,7 +42,7 @@ export interface PartsWriter {
 }
 
 export interface ValueHead {
-  /** As `numberOf` and `formatOf` give them. */
+  /** The encoding's number and first format version, as from `numberOf` and `formatOf`. */
   readonly number: number;
   readonly format?: number;
   /** What stands between the key and the elements. */
@@ -55,7 +58,7 @@ const IN_NINE_BYTES = 0x81;
 const LONG_BYTES = 5;
 const lengthBytes = (length: number): number => (length < SHORT ? 1 : length < MIDDLE ? 2 : LONG_BYTES);
 
-/** Returns the place behind it. */
+/** Returns the position after the length. */
 function putLength(bytes: Buffer, at: number, length: number): number {
   if (length < SHORT) return bytes.writeUInt8(length, at);
   if (length < MIDDLE) return bytes.writeUInt16BE((IN_TWO_BYTES << 8) | length, at);
@@ -71,7 +74,7 @@ export function lengthOf(length: number): Buffer {
   return bytes;
 }
 
-/** Also beyond 32 bits. A number below 0 wraps around. */
+/** Encodes a length of up to 64 bits. A negative number wraps around. */
 export function exactLengthOf(length: bigint): Buffer {
   if (length === BigInt.asUintN(32, length)) return lengthOf(Number(length));
   const bytes = Buffer.alloc(1 + 8, IN_NINE_BYTES);
@@ -81,7 +84,7 @@ export function exactLengthOf(length: bigint): Buffer {
 
 export const textBytes = ({ length }: Buffer): number => lengthBytes(length) + length;
 
-/** Returns the place behind it. */
+/** Writes a text with its length, and returns the position after it. */
 export const putText = (bytes: Buffer, at: number, text: Buffer): number =>
   putBytes(bytes, putLength(bytes, at, text.length), text);
 
@@ -91,7 +94,7 @@ export function textOf(text: Buffer): Buffer {
   return bytes;
 }
 
-/** How much room a string or a record needs at most. Only lengths can take more than in a record: one byte in 65, or less. */
+/** An upper bound on the size of a string or record in a dump. Only lengths can grow, by at most one byte in 65. */
 export const plainBytesMax = ({ length }: Buffer): number => length + (length >> 6) + LONG_BYTES;
 
 /** `put` writes the elements, and counts their texts. */
@@ -100,7 +103,7 @@ export const plainWriter = (number: number, { width }: Layout, put = putTexts): 
   bytesMax: plainBytesMax,
   put(bytes, from, record) {
     const { at, count } = put(bytes, from + LONG_BYTES, record);
-    // It is known only now, so it takes the longest form.
+    // The count is known only now, so it fills the five bytes that were reserved for it.
     putLongLength(bytes, from, count / width);
     return at;
   },
@@ -123,7 +126,7 @@ export const plainWriter = (number: number, { width }: Layout, put = putTexts): 
 });
 
 export interface Put {
-  /** The place behind them. */
+  /** The position after the written texts. */
   readonly at: number;
   readonly count: number;
 }
@@ -133,7 +136,7 @@ function putTexts(bytes: Buffer, from: number, record: Buffer): Put {
   let at = from;
   let count = 0;
   while (place.at < record.length) {
-    // Short texts are the same in a record, so they are copied together.
+    // Short texts have the same encoding in a record and in a dump, so runs of them are copied at once.
     const first = place.at;
     for (let length = record[first] ?? SHORT; length < SHORT; length = record[place.at] ?? SHORT) {
       noteProgress();

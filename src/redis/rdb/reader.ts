@@ -5,8 +5,8 @@
  *                                    note = number from 242 on, and what belongs to it
  *     and at last                    255, checksum
  *
- * `src/rdb.h` of Redis and of Valkey list all numbers. Strings and collections are decoded. What
- * Piazza does not store is read over, whatever its size, so that it can be counted and named.
+ * `src/rdb.h` of Redis and of Valkey list all numbers. Strings and collections are decoded. Values that Piazza does not
+ * store are skipped, whatever their size, so that they can be counted and named.
  *
  * Only the checksum at the end proves that a dump is whole: what came before `end` may have been damaged.
  */
@@ -28,7 +28,7 @@ import { DumpedCatalog } from './indexes/dumped-catalog.ts';
 export interface DumpRecord extends Omit<DumpValue, 'type'> {
   /** Functions belong to no database, and are given with 0. Their value is the text of their library. */
   readonly database: number;
-  /** For functions, the name of their library. A key that is longer than a string may be is given as its size, without a value. */
+  /** The key, or the name of a function library. A key above `bytesMax` is replaced by its size, and has no value. */
   readonly key: Buffer;
   readonly type: 'function library' | DumpValue['type'];
   /** In milliseconds since 1970. */
@@ -40,27 +40,33 @@ export interface DumpRecord extends Omit<DumpValue, 'type'> {
 }
 
 export interface ReaderLimits {
-  /** Of a key, a string or a part. */
+  /** The maximum size of a key, a string, or one part of a value. */
   readonly bytesMax: number;
-  /** Of a text in a collection; by default the same. */
+  /** The maximum size of a text in a collection. Defaults to `bytesMax`. */
   readonly textBytesMax?: number;
-  /** A collection with more texts comes in parts, and so does one with more bytes than a string may have. */
+  /**
+   * The maximum number of texts in a record. A collection with more, or with more than `bytesMax` bytes, comes in
+   * parts.
+   */
   readonly textsMax?: number;
-  /** A string that is longer than `bytesMax`, but not than this, comes in parts, too. */
+  /** The maximum size of a string. One above `bytesMax` comes in parts. */
   readonly stringBytesMax?: number;
   /**
-   * Values are read over, which is several times as fast. They are given as empty, or as undefined if they may be too large. Only the
-   * checksum shows whether they are damaged.
+   * Whether values are skipped, which is several times as fast. They are then yielded as empty, or as undefined if they
+   * may be too large. Only the checksum shows whether they are damaged.
    */
   readonly skims?: boolean;
-  /** It begins an append-only file: commands may follow it, and what is pushed behind its `length` is left alone. */
+  /**
+   * Whether the dump is the preamble of an append-only file. Commands may then follow, and bytes beyond `length` are
+   * ignored.
+   */
   readonly isPreamble?: boolean;
 }
 
 /** Release candidates of Redis 4 wrote values of modules in a form that no release can read. */
 const EARLY_MODULE = 6;
 
-/** The numbers that stand for something else than a key. */
+/** The opcodes of everything other than keys. */
 const note = {
   /** Only in Redis. */
   template: 242,
@@ -69,7 +75,7 @@ const note = {
   /** How many keys a slot has, in cluster mode. */
   slot: 244,
   functions: 245,
-  /** As release candidates of Redis 7.0 wrote them. */
+  /** Functions in the format of the release candidates of Redis 7.0. */
   earlyFunctions: 246,
   module: 247,
   idle: 248,
@@ -87,16 +93,16 @@ const CHECKSUM_BYTES = 8;
 /** Numbers of types count up from 0, and those of notes down from 255. */
 const TYPES_END = 128;
 
-/** Of a longer key, a message shows only the start. */
+/** How much of a key an error message shows. */
 const NAME_BYTES_MAX = 60;
 
-/** It is 1 in the dump with which an append-only directory begins. */
+/** The field that is 1 in the base dump of an append-only directory. */
 const BASE_FIELD = 'aof-base';
 
 /** In a dump for a replica: the database that is selected where the replication stream begins. */
 const STREAM_DATABASE_FIELD = 'repl-stream-db';
 
-/** They tell how new it is. */
+/** The fields that tell how recent a dump is. */
 const ABOUT_FIELDS = ['ctime', 'repl-id', 'repl-offset', 'piazza-time'];
 const ABOUT_BYTES_MAX = 64;
 
@@ -108,17 +114,17 @@ const IS_IMPORTING =
   'was saved while slots were on their way to that node, and has only a part of their keys (save it again when they are there)';
 
 export class DumpReader {
-  /** Those of `ABOUT_FIELDS` that were read. */
+  /** The values of the `ABOUT_FIELDS` read so far. */
   readonly about = new Map<string, string>();
   readonly #limits: ReaderLimits;
-  /** Both are known when the opening is read. */
+  /** The format and the value limits are set once the opening has been read. */
   #format: Format = { family: 'redis', version: VERSIONS.ours };
   #valueLimits: Limits;
   readonly #bytes = new Arrivals();
   readonly #templates = new Templates();
   readonly #catalog = new DumpedCatalog();
   readonly #records = this.#read();
-  /** What was read of a large collection, and not given yet: no more than a chunk has. */
+  /** The parts of a large collection that were read but not yielded yet: at most one chunk's worth. */
   readonly #parts: DumpRecord[] = [];
   #opening = EMPTY;
   #isWhole = false;
@@ -127,11 +133,11 @@ export class DumpReader {
   #hasChecksum = false;
   #gap: string | undefined;
   #unknown: string | undefined;
-  /** Of the keys that follow. */
+  /** The database of the keys that follow. */
   #database = 0;
-  /** Of the next key. */
+  /** The expiry time of the next key. */
   #expiresAtMs: number | undefined;
-  /** The one whose value is being read, and whether parts of that were given. */
+  /** The key whose value is being read, and whether parts of that value have been yielded. */
   #key = EMPTY;
   #hasParts = false;
 
@@ -141,7 +147,7 @@ export class DumpReader {
   }
 
   /**
-   * Gives what is complete with these bytes. Take all of it before the next call.
+   * Yields the records that this chunk completes. Consume them all before the next call.
    *
    * @throws DumpError if it is no dump, or one that cannot be read.
    */
@@ -160,12 +166,12 @@ export class DumpReader {
     return this.#bytes.place;
   }
 
-  /** Undefined until it is read to its end. */
+  /** The length of the dump; undefined until its end has been read. */
   get length(): number | undefined {
     return this.#isWhole ? this.#bytes.place : undefined;
   }
 
-  /** What a backup of Piazza has before its first key. */
+  /** The ACL users, which a backup of Piazza has before its first key. */
   get users(): Buffer | undefined {
     return this.#users;
   }
@@ -180,17 +186,20 @@ export class DumpReader {
     return this.#streamDatabase;
   }
 
-  /** After `end`: whether it is proven to be as it was written. Redis can be told to write no checksum. */
+  /** After `end`: whether a checksum has proven the dump intact. Redis can be told to write no checksum. */
   get hasChecksum(): boolean {
     return this.#hasChecksum;
   }
 
-  /** Why it lacks data that its server had. It goes on after the name of the file. */
+  /** Why the dump lacks data that its server had, if it does. The text is meant to follow the file's name. */
   get gap(): string | undefined {
     return this.#gap;
   }
 
-  /** What a later format has that cannot even be read over, so that no key behind it was given. It goes on likewise. */
+  /**
+   * Describes an entry of a later format that cannot even be skipped, so that no later key was read. The text is meant
+   * to follow the file's name.
+   */
   get unknown(): string | undefined {
     return this.#unknown;
   }
@@ -227,7 +236,10 @@ export class DumpReader {
     yield* this.#end();
   }
 
-  /** Nothing says where it ends. So all the rest is passed over, and only its checksum is checked. */
+  /**
+   * The length of a value of unknown type cannot be known. So the rest of the dump is skipped, and only its checksum is
+   * checked.
+   */
   *#unknownType(number: number): Reading<void> {
     if (number === EARLY_MODULE)
       throw new DumpError('has values of modules from a release candidate of Redis 4, which cannot be read');
@@ -283,7 +295,7 @@ export class DumpReader {
     this.#hasParts = true;
   }
 
-  /** Written out, because a copy of several objects takes longer than all else that is done for a short string. */
+  /** The fields are spelled out, because object spreads would take longer than all other work on a short string. */
   #recordOf({ type, value, isCollection }: DumpValue): DumpRecord {
     return {
       database: this.#database,
@@ -302,7 +314,10 @@ export class DumpReader {
     return libraryOf(Buffer.from(name, 'latin1'), source);
   }
 
-  /** The name, the engine, a description if there is one, and the source, which no release can load. */
+  /**
+   * Reads a library of a 7.0 release candidate: name, engine, optional description, and a source that no release can
+   * load.
+   */
   *#earlyFunctions(): Reading<DumpRecord> {
     const name = yield* this.#limited('a function library');
     yield* skipString(this.#bytes);
@@ -347,13 +362,13 @@ export class DumpReader {
     }
   }
 
-  /** The name of the job, and its ranges of slots. */
+  /** Skips Valkey's record of a slot import: the job's name and its slot ranges. */
   *#import(): Reading<void> {
     yield* row(skipString, many(row(skipLength, skipLength)))(this.#bytes);
     this.#gap ??= IS_IMPORTING;
   }
 
-  /** What the dump says about itself. */
+  /** Reads an auxiliary field, in which the dump describes itself. */
   *#field(): Reading<void> {
     const name = (yield* readString(this.#bytes, FIELD_NAME_BYTES_MAX)).toString();
     if (name === INDEXES_FIELD) return yield* this.#catalog.readField(this.#bytes);
@@ -385,7 +400,7 @@ export class DumpReader {
   }
 }
 
-/** The slot, its keys, and those of them that expire. */
+/** Skips the slot number, its count of keys, and its count of expiring keys. */
 const skipSlot = row(skipLength, skipLength, skipLength);
 
 const isZero = (bytes: Buffer): boolean => bytes.every((byte) => byte === 0);
@@ -399,6 +414,6 @@ const libraryOf = (key: Buffer, value: Buffer | undefined): DumpRecord => ({
   isCollection: false,
 });
 
-/** The latest exact number stands for all later instants. */
+/** Caps a time at the largest safe integer. */
 const instantOf = (ms: bigint): number =>
   ms > Number.MAX_SAFE_INTEGER ? Number.MAX_SAFE_INTEGER : Number(ms);

@@ -6,7 +6,7 @@
  *     10000000           32 bits follow           11000010  one of 32 bits
  *     10000001           64 bits follow           11000011  a string that is compressed with LZF
  *
- * Those on the right only stand for strings. Lengths have their highest byte first, and integers their lowest.
+ * The forms on the right occur only for strings. Lengths are big-endian, and integers little-endian.
  */
 import { noteProgress } from '../../common/progress.ts';
 import type { Arrivals, Reading } from './arrivals.ts';
@@ -24,7 +24,10 @@ const INTEGERS: ReadonlyMap<number, number> = new Map([
 ]);
 export const PACKED = 0xc3;
 
-/** Beyond 2^53 it is not exact. No dump is that long, and other numbers are only skipped, or read exactly. */
+/**
+ * Reads a length, which is inexact beyond 2^53. No dump is that long, and other numbers are skipped or use
+ * `readExactLength`.
+ */
 export function* readLength(bytes: Arrivals): Reading<number> {
   return yield* lengthAfter(yield* bytes.byte(), bytes);
 }
@@ -61,8 +64,8 @@ export function* readString(bytes: Arrivals, bytesMax: number): Reading<Buffer |
 }
 
 /**
- * The next strings of less than 64 bytes, as they stand there: each behind a byte with its length. Only those that have come, and at
- * most so many.
+ * Takes up to `most` consecutive strings of under 64 bytes, still encoded with their length bytes. Takes only strings
+ * that have fully arrived.
  */
 export function shortStrings(
   bytes: Arrivals,
@@ -96,11 +99,11 @@ function* readPacked(bytes: Arrivals, bytesMax: number): Reading<Buffer | number
   return string;
 }
 
-/** Reads over a string of any length. */
+/** Skips a string of any length. */
 export function* skipString(bytes: Arrivals): Reading<void> {
   yield* readString(bytes, -1);
 }
 
-/** For bytes that no Redis writes in this place. */
+/** The error for bytes that no Redis writes at this position. */
 export const nonsense = (bytes: Arrivals): DumpError =>
   damaged(`is damaged: what is written at byte ${bytes.place} makes no sense`);

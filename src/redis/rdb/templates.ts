@@ -3,11 +3,14 @@ import type { Arrivals, Reading } from './arrivals.ts';
 import { damaged } from './dump-error.ts';
 import { readLength, readString } from './strings.ts';
 
-/** Of all names together, each counted with what its buffer costs. */
+/** The memory limit for all field names together, including the overhead of each buffer. */
 export const NAMES_BYTES_MAX = 256 << 20;
 const BYTES_PER_NAME = 100;
 
-/** Of one template. Each name is an object here, and a short compressed payload could ask for millions. */
+/**
+ * The maximum number of fields in a template. Each name is an object here, and a short compressed payload could ask for
+ * millions.
+ */
 const FIELDS_MAX = 65_536;
 
 /** @throws DumpError if a template cannot have so many fields. */

@@ -17,7 +17,7 @@ export class TextMode {
   #rest = EMPTY;
   #isPossible = true;
 
-  /** Returns false if it cannot be, and needs no more bytes. */
+  /** Returns false once the file cannot be a dump copied as text. No more bytes are needed then. */
   push(chunk: Buffer): boolean {
     const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
     const end = bytes.at(-1) === CR ? bytes.length - 1 : bytes.length;
@@ -34,7 +34,7 @@ export class TextMode {
     return true;
   }
 
-  /** Whether that was all of such a dump. */
+  /** Whether the bytes pushed were a complete dump that was copied as text. */
   end(): boolean {
     this.#sum(Buffer.concat([this.#last, this.#rest]));
     return this.#isPossible && this.#last.equals(this.#checksum.bytes);

@@ -6,7 +6,7 @@ import { type PartsWriter, plainBytesMax, putText, type RdbWriter } from './plai
 
 export interface Value {
   readonly value: Buffer;
-  /** Whether it is the record of a collection, and no string. */
+  /** Whether `value` is the record of a collection rather than a string. */
   readonly isCollection?: boolean;
 }
 
@@ -18,25 +18,25 @@ function writerOf({ value, isCollection = false }: Value, family: Family = 'redi
   return (family === 'valkey' ? form?.writerForValkey : undefined) ?? form?.writer;
 }
 
-/** For the collection or paged string that begins with this record. */
+/** The writer for the collection or paged string that begins with this record. */
 export function partsWriterOf(first: Value, family: Family): PartsWriter {
   const writer = writerOf(first, family);
   invariant(writer !== undefined, 'a plain string has one part');
   return writer.inParts();
 }
 
-/** What stands before the key. */
+/** The type number, which precedes the key in a dump. */
 export const typeNumberOf = (stored: Value, family?: Family): number =>
   writerOf(stored, family)?.numberOf(stored.value) ?? STRING;
 
-/** The first format in which it can be read. */
+/** The first format version that can hold the value. */
 export const formatFor = (stored: Value, family?: Family): number =>
   writerOf(stored, family)?.formatOf?.(stored.value) ?? VERSIONS.ours;
 
-/** How much room it needs at most. */
+/** An upper bound on the value's size in a dump. */
 export const valueBytesMax = (stored: Value, family?: Family): number =>
   (writerOf(stored, family)?.bytesMax ?? plainBytesMax)(stored.value);
 
-/** Returns the place behind it. */
+/** Writes the value at `at`, and returns the position after it. */
 export const putValue = (bytes: Buffer, at: number, stored: Value, family?: Family): number =>
   (writerOf(stored, family)?.put ?? putText)(bytes, at, stored.value);

@@ -1,10 +1,11 @@
 /**
  * Writes a Redis dump (RDB, version 9), which Redis 5 and later load. With functions it is version 10, for Redis 7.0 and later.
- * Only at the end is it known whether a value has needed a later one. Whoever can, then writes the first bytes again.
+ * Only at the end is it known whether a value needed a later version. A caller that can seek then rewrites the first
+ * bytes (`reopen`).
  *
  *     REDIS0009 │ AUX name value … │ FUNCTION2 text … │ SELECTDB 0 │ [expiry] key value … │ SELECTDB 1 … │ EOF │ CRC-64
  *
- * The pieces belong into the file in the order in which they are made. It does not know where they go.
+ * The caller writes the returned pieces to the file in order. This file does no I/O.
  */
 import type { KeyRecord } from '../../common/key-record.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -24,17 +25,22 @@ export class DumpWriter {
   #database = 0;
   #length = 0;
   readonly #family: Family;
-  /** The format that its opening names, and the one that its values need. */
+  /** The format version that the dump's opening names, and the one that its values need. */
   #named: number;
   #needed = 0;
 
-  /** `family`: whose encodings it takes where they differ. `version`: the earliest format that it names. */
+  /**
+   * `family`: whose encodings to use where Redis and Valkey differ. `version`: the lowest format version to declare.
+   */
   constructor(family: Family = 'redis', version: number = VERSIONS.ours) {
     this.#family = family;
     this.#named = version;
   }
 
-  /** `about`: fields that Redis skips if it does not know them. `libraries`: the texts of those with functions. */
+  /**
+   * `about`: auxiliary fields, which Redis skips if it does not know them. `libraries`: the source of each function
+   * library.
+   */
   begin(about: Readonly<Record<string, string | Buffer>>, libraries: readonly Buffer[] = []): Buffer {
     const fields = Object.entries(about).flatMap(([name, value]) => auxOf(name, value));
     const functions = libraries.flatMap((text) => [Buffer.from([OPCODE.functions]), textOf(text)]);
@@ -47,19 +53,22 @@ export class DumpWriter {
     return this.#summed(Buffer.concat(items.flatMap((item) => auxOf(INDEXES_FIELD, fieldOf(item)))));
   }
 
-  /** All of them are in one database, and each is a whole value. */
+  /** Encodes keys that are all in one database. Each record must be a whole value. */
   records(records: readonly KeyRecord[]): Buffer {
     const [{ database = 0 } = {}] = records;
     if (database === this.#database) return this.#recordsOf(records);
     return Buffer.concat([this.#select(database), this.#recordsOf(records)]);
   }
 
-  /** For a value in several records, of which this is the first. */
+  /** The writer for a value of several records, given the first of them. */
   partsWriterOf(first: KeyRecord): PartsWriter {
     return partsWriterOf(first, this.#family);
   }
 
-  /** Begins such a value. Its elements and its tail follow as `more`. `last`: its last record, which says when it expires. */
+  /**
+   * Begins a value of several records; pass its elements and tail to `more`. `last` is its last record, which has the
+   * expiry time.
+   */
   beginValue(last: KeyRecord, { number, format = 0, bytes }: ValueHead): Buffer {
     const selection = this.#select(last.database ?? 0);
     const start = roomFor(EXPIRY_BYTES + 1 + textBytes(last.key));
@@ -102,7 +111,10 @@ export class DumpWriter {
     return copy;
   }
 
-  /** The bytes that the caller must write over the first ones; undefined if these are right. To be called before `end`. */
+  /**
+   * The corrected opening, which the caller must write over the first bytes; undefined if none is needed. To be called
+   * before `end`.
+   */
   reopen(): Buffer | undefined {
     if (this.#needed <= this.#named) return undefined;
     const before = openingOf(this.#named);
@@ -130,7 +142,7 @@ const auxOf = (name: string, value: string | Buffer): readonly Buffer[] => [
   textOf(typeof value === 'string' ? Buffer.from(value) : value),
 ];
 
-/** With its expiry time, and the number of its encoding. Returns the place behind it. */
+/** Writes the expiry time, the type number and the key. Returns the position after them. */
 function putKey(bytes: Buffer, from: number, { key, expiresAtMs }: KeyRecord, number: number): number {
   let at = from;
   if (expiresAtMs !== undefined) {
@@ -141,7 +153,7 @@ function putKey(bytes: Buffer, from: number, { key, expiresAtMs }: KeyRecord, nu
   return putText(bytes, at + 1, key);
 }
 
-/** The number is written like a length. */
+/** Encodes SELECTDB. The database number is written like a length. */
 const selecting = (database: number): Buffer =>
   Buffer.concat([Buffer.from([OPCODE.selectDb]), lengthOf(database)]);
 

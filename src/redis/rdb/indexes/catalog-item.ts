@@ -8,7 +8,7 @@ export interface CatalogItem {
   readonly index: string | undefined;
   /** FT.CREATE, FT.ALIASUPDATE or FT.CONFIG SET. */
   readonly command: readonly Buffer[];
-  /** Why the command does not recreate the index. */
+  /** If set, why the command cannot recreate the index. */
   readonly lack?: string | undefined;
 }
 
@@ -28,7 +28,10 @@ export const unreadIndex = (name: string, lack: string): CatalogItem => ({
 
 export const isUnread = ({ command }: CatalogItem): boolean => command.length === 0;
 
-/** Undefined for any other command, so that a file cannot make its reader run one. */
+/**
+ * The item that a command creates. Undefined for all but the three catalog commands, so that a file cannot make its
+ * reader run others.
+ */
 export function itemOf(command: readonly Buffer[]): CatalogItem | undefined {
   const [word, first, second] = command.slice(0, 3).map((bytes) => bytes.toString('latin1'));
   if (word === undefined || first === undefined || second === undefined) return undefined;
@@ -60,7 +63,7 @@ export function itemsIn(reply: Reply): readonly CatalogItem[] | undefined {
   return items.every((item) => item !== undefined) ? items : undefined;
 }
 
-/** Each word follows its length in four bytes. */
+/** Encodes an item for a dump: each argument is preceded by its length in four bytes. */
 export const fieldOf = ({ command }: CatalogItem): Buffer =>
   Buffer.concat(
     command.flatMap((word) => {

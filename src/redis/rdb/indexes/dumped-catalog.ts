@@ -11,7 +11,7 @@ const REDISEARCH = moduleIdOf('ft_index0', 0);
 const VALKEY_SEARCH = moduleIdOf('Vk-Search', 0);
 const ENCODING_MASK = 0x3ffn;
 
-/** The items stay in memory until the dump ends. A cluster holds fewer. */
+/** The limit for all items, which stay in memory until the dump ends. It is more than a cluster can hold. */
 const BYTES_MAX = 32 << 20;
 const FIELD_BYTES_MAX = 1 << 20;
 
@@ -30,7 +30,10 @@ export class DumpedCatalog {
     this.items.push(item);
   }
 
-  /** What other modules keep is of no use without their values. */
+  /**
+   * Reads a module's auxiliary data. That of modules other than search is skipped, since it is useless without their
+   * values.
+   */
   *readModule(bytes: Arrivals): Reading<void> {
     const id = yield* readExactLength(bytes);
     const type = id & ~ENCODING_MASK;

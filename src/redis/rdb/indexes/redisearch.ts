@@ -15,7 +15,7 @@ import {
 import type { ModulePart } from '../values/module.ts';
 import { aliasItem, type CatalogItem } from './catalog-item.ts';
 
-/** The encoding with which each thing came. RediSearch 2.0 writes the first, and 8.10 the last. */
+/** The encoding version that introduced each feature. RediSearch 2.0 writes the first, and 8.10 the last. */
 const SINCE = {
   first: 17,
   paths: 18,
@@ -227,7 +227,7 @@ class PartReader {
     return this.number() === 0 ? undefined : this.text();
   }
 
-  /** A number of a later version stays a number, which the parser refuses. */
+  /** Reads an enum. An unknown value from a later version is returned as a number, which the parser refuses. */
   oneOf(names: readonly string[]): string {
     const number = this.number();
     return names[number] ?? `${number}`;

@@ -22,8 +22,9 @@ const INTEGER_BYTES = [2, 3, 4, 8];
 const LENGTHS_MAX = [127, 16_383, 2_097_151, 268_435_455];
 
 /**
- * How many bytes the length of an item takes. `first` is the first of them: for the greatest lengths of two bytes or more, earlier
- * servers write a zero before them and later ones do not, and the format of the dump does not tell which.
+ * The size of the length field at the end of an item. `first` is that field's first byte. For the maximum lengths of
+ * two or more bytes, older servers write a leading zero and newer ones do not, and the dump's version does not tell
+ * which.
  */
 function lengthBytes(length: number, first: number | undefined): number {
   let bytes = 1;
@@ -62,7 +63,9 @@ function withoutLength(bytes: Buffer, place: ReadPosition): Buffer | undefined {
 /** An integer wraps around at 64 bits. */
 export type ListpackItem = Buffer | number | bigint;
 
-/** Besides its text: an integer of 8 bytes with its kind and its length, or two long lengths. */
+/**
+ * The maximum overhead of an item besides its text: an 8-byte integer with its kind and length, or two long lengths.
+ */
 const ITEM_BYTES_MAX = 10;
 
 export function listpackOf(items: readonly ListpackItem[]): Buffer {
@@ -82,7 +85,7 @@ export const EMPTY_LISTPACK_BYTES = HEAD_BYTES + 1;
 
 const withLength = (bytes: number): number => bytes + lengthBytes(bytes, undefined);
 
-/** Returns the bytes that a text takes in a listpack of Redis, which stores a text that spells an integer as that. */
+/** The size of a string in a listpack of Redis, which stores strings that spell integers as integers. */
 export function packedTextBytes(bytes: Buffer, from: number, to: number): number {
   const integer = integerIn(bytes, from, to);
   if (integer !== undefined) return packedIntegerBytes(Number(integer));
@@ -117,7 +120,10 @@ function putInteger(bytes: Buffer, at: number, integer: number | bigint): number
     : bytes.writeIntLE(Number(integer), at + 1, size);
 }
 
-/** It is read backwards: seven bits a byte, and the eighth says that more come before. */
+/**
+ * Writes the length at the end of an item. It is read backwards: seven bits per byte, and the eighth says that more
+ * bytes precede.
+ */
 function putItemLength(bytes: Buffer, at: number, length: number): number {
   const size = lengthBytes(length, undefined);
   for (let index = 0; index < size; index += 1)

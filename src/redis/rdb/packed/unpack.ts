@@ -1,12 +1,14 @@
 /** What the packed forms have in common: a collection of few items is one string in a dump. */
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 
-/** Takes such a string apart. Returns false if no Redis has written it. */
+/** Splits a packed string into its items. Returns false if it is malformed. */
 export type Unpack = (bytes: Buffer, add: Add) => boolean;
 
 type Add = (item: Buffer) => void;
 
-/** Moves `place` behind the item, which may seem to end outside. Undefined if there is none. */
+/**
+ * Reads one item and advances `place`, perhaps past the end of `bytes`. Returns undefined if there is no valid item.
+ */
 export type TakeItem = (bytes: Buffer, place: ReadPosition) => Buffer | undefined;
 
 export interface ReadPosition {
@@ -15,7 +17,7 @@ export interface ReadPosition {
 
 export const END = 0xff;
 
-/** From here on, the number of items is not known. */
+/** The item count in a header that means "this many or more". */
 export const COUNT_UNKNOWN = 0xffff;
 
 /** `u32 bytes │ … │ u16 items │ item … │ 255`, as in a ziplist and a listpack. */
@@ -44,13 +46,13 @@ export function unpackFrom(bytes: Buffer, from: number, take: TakeItem, add: Add
   return bytes[last] === END;
 }
 
-/** The digits of an integer of so many bytes, which must be there. */
+/** Reads an integer of `size` bytes as decimal digits. The caller checks the bounds. */
 export const integerAt = (bytes: Buffer, at: number, size: number): Buffer =>
   digitsOf(size === 8 ? bytes.readBigInt64LE(at) : bytes.readIntLE(at, size));
 
 export const digitsOf = (integer: number | bigint): Buffer => bytesOfText(String(integer));
 
-/** So many bytes from there on. */
+/** Takes `length` bytes starting at `from`, and advances `place` past them. */
 export function takeText(bytes: Buffer, place: ReadPosition, from: number, length: number): Buffer {
   place.at = from + length;
   return bytes.subarray(from, place.at);

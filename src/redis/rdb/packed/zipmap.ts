@@ -1,5 +1,5 @@
 /**
- * Zipmaps, which Redis 2.6 was the first not to write for small hashes. All later ones load them.
+ * Zipmaps, in which Redis kept small hashes before 2.6. All later versions still load them.
  *
  *     u8 fields │ field, value … │ 255
  *     field = length │ bytes        value = length │ u8 unused │ bytes │ so many unused ones

@@ -7,7 +7,7 @@ import type { Arrivals, Reading } from '../arrivals.ts';
 import { nonsense, readLength, skipString } from '../strings.ts';
 import { type Encodings, fixed, type Skip, skipLength } from './encoding.ts';
 
-/** By kind: a string, an integer, a double, and a short string. */
+/** How to skip an element, indexed by its kind: string, integer, double, short string. */
 const elements: readonly Skip[] = [skipString, fixed(8), fixed(8), skipString];
 
 function* skipArray(bytes: Arrivals): Reading<void> {

@@ -1,7 +1,8 @@
 /**
- * How the values of one type are written: for each number that can stand before a key, what reads the value.
+ * Building blocks for reading values. A type's `Encodings` pair each of its type numbers in a dump with a reader.
  *
- * A type that Piazza stores has them in `rdb.ts` of its folder, and the others beside this file. What is only read over adds no items.
+ * A type that Piazza stores has its encodings in `rdb.ts` of its folder. The other types have theirs beside this file,
+ * and are only skipped.
  */
 import type { Arrivals, Reading } from '../arrivals.ts';
 import { damaged } from '../dump-error.ts';
@@ -17,24 +18,27 @@ export type Encodings<Way = Read> = readonly (readonly [number, Way])[];
 
 type Way<Into extends readonly unknown[]> = (bytes: Arrivals, ...into: Into) => Reading<void>;
 
-/** A number, and then as many of these. Each takes at least a byte, so a wrong number ends with the dump. */
+/**
+ * Reads a count, then calls `readOne` that often. Each call takes at least a byte, so even a corrupt count stops at the
+ * end of the dump.
+ */
 export const many = <Into extends readonly unknown[]>(readOne: Way<Into>): Way<Into> =>
   function* readAll(bytes, ...into) {
     for (let left = yield* readLength(bytes); left > 0; left -= 1) yield* readOne(bytes, ...into);
   };
 
-/** One after the other. */
+/** Runs several readers in sequence. */
 export const row = <Into extends readonly unknown[]>(...parts: readonly Way<Into>[]): Way<Into> =>
   function* readRow(bytes, ...into) {
     for (const part of parts) yield* part(bytes, ...into);
   };
 
-/** A number that means nothing here. */
+/** Skips a number that we do not need. */
 export function* skipLength(bytes: Arrivals): Reading<void> {
   yield* readLength(bytes);
 }
 
-/** Bytes of a fixed number. */
+/** Skips a fixed number of bytes. */
 export const fixed =
   (count: number): Skip =>
   (bytes) =>
@@ -46,7 +50,7 @@ export function* text(bytes: Arrivals, items: Items): Reading<void> {
   else items.add(string);
 }
 
-/** A number, and then so many times these texts. */
+/** Reads a count of elements, then `each` texts per element. */
 export const texts = (each: number): Read =>
   function* readTexts(bytes, items) {
     let left = each * (yield* readLength(bytes));
@@ -58,7 +62,7 @@ export const texts = (each: number): Read =>
     }
   };
 
-/** Several items in one string. */
+/** Reads a string into which several items are packed. */
 export const packed = (unpack: Unpack, add = addText): Read =>
   function* readPacked(bytes, items) {
     const string = yield* readString(bytes, items.packedRoom);

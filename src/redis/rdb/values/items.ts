@@ -1,9 +1,9 @@
 /**
  * Makes the record of a collection (`keyspace/record.ts`) while its items are read from a dump.
  *
- * There may be millions of items, and an object for each would fill the memory, and hold up a slave for seconds. So they are written
- * into the record at once. If they are more than a record may have, they are given away in several records, each with whole elements.
- * Where nobody takes these, they are forgotten, whatever the dump still has.
+ * There may be millions of items, and an object for each would fill the memory, and stall a slave for seconds. So they
+ * are written straight into the record. A collection too large for one record is handed to `Parts` in several, each
+ * with whole elements. Without `Parts`, it is dropped, and its remaining items are ignored.
  */
 import {
   HEAD_BYTES,
@@ -26,10 +26,10 @@ const FIRST_BYTES = 256;
 
 const NO_TEMPLATES = new Templates();
 
-/** No string with several items takes more than so many times the room of a record: an intset may have 8 bytes for a digit. */
+/** How many times larger than its record a packed string can be: an intset may use 8 bytes for one digit. */
 const PACKED_TIMES = 4;
 
-/** No text that is read as it stands there takes more in a record. */
+/** The most room that a short text, which is copied unchanged from the dump, takes in a record. */
 const SHORT_BYTES = 64;
 
 /** Values of a known type that Piazza cannot hold, although the dump around them is whole. */
@@ -41,17 +41,17 @@ export type Flaw = (typeof FLAWS)[number];
 export interface Parts {
   /** The most texts in a record. */
   readonly textsMax: number;
-  /** A part that is not the last one; or what no Redis has in such a collection. */
+  /** Receives each part except the last, or a string that says why the collection is invalid. */
   readonly take: (record: Buffer | string) => void;
 }
 
 export class Items {
   /** The longest text. By default as long as a record. */
   textBytesMax: number;
-  /** The most texts, where nobody takes parts. */
+  /** The maximum number of texts, if the collection cannot be split into parts. */
   countMax = Infinity;
   encodingLimits = ENCODING_LIMITS_PRESET;
-  /** Those of the dump. A payload has none. */
+  /** The hash templates of the dump. A RESTORE payload has none. */
   templates = NO_TEMPLATES;
   readonly #type: RecordForm;
   readonly #bytesMax: number;
@@ -61,12 +61,12 @@ export class Items {
   #isOver = false;
   #flaw: Flaw | undefined;
   #count = 0;
-  /** Where the last element begins that was added by itself. Its score or time comes first. */
+  /** The start of the last element that came through `add`. Its score or expiry time is stored first. */
   #last = HEAD_BYTES;
   #scored = 0;
   #hasOddScore = false;
 
-  /** `bytesMax`: of the record. With `parts`, a single element may make a larger one. */
+  /** `bytesMax` limits the record. With `parts`, a record of a single element may exceed it. */
   constructor(type: RecordForm, bytesMax: number, parts?: Parts) {
     this.#type = type;
     this.#bytesMax = this.textBytesMax = bytesMax;
@@ -77,12 +77,12 @@ export class Items {
     return this.#count;
   }
 
-  /** There are more than a record may have. */
+  /** Whether the collection was dropped, because it is too large or has a flaw. */
   get isOver(): boolean {
     return this.#isOver;
   }
 
-  /** Why it has given up, if not for the size. */
+  /** Why the collection was dropped, if not for its size. */
   get flaw(): Flaw | undefined {
     return this.#flaw;
   }
@@ -100,12 +100,12 @@ export class Items {
     return Math.max(0, Math.min(room, this.#parts.textsMax - this.#count));
   }
 
-  /** How long the next string may be that has several items. */
+  /** How long the next packed string may be. */
   get packedRoom(): number {
     return this.room * PACKED_TIMES;
   }
 
-  /** Without a flaw: a text was too long, or a string with several. */
+  /** Drops the collection. Without a `flaw`, the reason is its size. */
   giveUp(flaw?: Flaw): void {
     this.#flaw ??= flaw;
     this.#isOver = true;
@@ -136,13 +136,13 @@ export class Items {
     }
   }
 
-  /** Several texts, as they stand in a record. Not for sorted sets. */
+  /** Adds several texts that are already encoded as in a record. Not for sorted sets. */
   addWritten(texts: Buffer, count: number): void {
     this.#count += count;
     if (this.#hasRoom(this.#end + texts.length)) this.#end += texts.copy(this.#bytes, this.#end);
   }
 
-  /** Of the member that was added last, or the expiry time of the field. */
+  /** Sets the score of the last member added, or the expiry time of the last field. */
   addScore(score: number): void {
     if (this.#isOver) return;
     this.#bytes.writeDoubleBE(score, this.#last);
@@ -150,7 +150,7 @@ export class Items {
     this.#hasOddScore ||= Number.isNaN(score);
   }
 
-  /** The record, or what no Redis has in such a collection. Only if there are not too many. */
+  /** The record, or a string that says why the collection is invalid. Must not be called if `isOver`. */
   toRecord(): Buffer | string {
     const type = this.#type;
     const count = this.#count;
@@ -165,7 +165,7 @@ export class Items {
     return type.inOrder?.(record) ?? record;
   }
 
-  /** Gives the elements away that are whole, if another text of so many bytes would be too much with them. */
+  /** Hands the complete elements over as a part, if another text of `bytes` would not fit. */
   #giveAway(bytes: number): void {
     const parts = this.#parts;
     if (parts === undefined || this.#isOver) return;
@@ -195,7 +195,7 @@ export class Items {
     return place.at;
   }
 
-  /** Whether the record may end there. If so, there is room for that. */
+  /** Whether the record may grow to `end`. If so, the buffer is enlarged as needed. */
   #hasRoom(end: number): boolean {
     if ((end > this.#bytesMax || this.#count > this.countMax) && this.#parts === undefined) this.giveUp();
     if (this.#isOver || end <= this.#bytes.length) return !this.#isOver;
@@ -206,7 +206,7 @@ export class Items {
   }
 }
 
-/** A large collection has outgrown the compact encoding with its first text, so few are looked at. */
+/** Whether the collection exceeds the compact encoding. This is cheap, since a large one does so at its first text. */
 function hasOutgrown(
   record: Buffer,
   { layout, outgrows }: RecordForm,

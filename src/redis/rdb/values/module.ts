@@ -3,13 +3,13 @@
  *
  *     id │ kind, part │ kind, part … │ end
  *
- * Each part says what it is, so that they can be read over without the module.
+ * Each part is tagged with its kind, so a value can be skipped without the module.
  */
 import type { Arrivals, Reading } from '../arrivals.ts';
 import { nonsense, readExactLength, readLength, readString, skipString } from '../strings.ts';
 import { fixed, many, row, type Skip, skipLength } from './encoding.ts';
 
-/** The number that stands before the key. */
+/** The type number of module values. */
 export const MODULE_VALUE = 7;
 
 export const PART_KIND = { end: 0, signed: 1, unsigned: 2, float: 3, double: 4, string: 5 } as const;
@@ -73,7 +73,7 @@ function* readPart(kind: number, bytes: Arrivals, bytesMax: number): Reading<Mod
   return typeof text === 'number' ? undefined : text.toString('latin1');
 }
 
-/** As `readString`. */
+/** Reads a string part. Like `readString`, returns only the length if it exceeds `bytesMax`. */
 export function* readStringPart(bytes: Arrivals, bytesMax: number): Reading<Buffer | number> {
   if ((yield* readLength(bytes)) !== PART_KIND.string) throw nonsense(bytes);
   return yield* readString(bytes, bytesMax);
@@ -91,8 +91,8 @@ export function* readDoublePart(bytes: Arrivals): Reading<number> {
   return (yield* bytes.take(8)).readDoubleLE();
 }
 
-/** From Redis 8.6, this stands before a key to which modules have attached something. The key is whole without that. */
+/** The opcode for metadata that modules attach to the next key, from Redis 8.6. The key is complete without it. */
 export const KEY_METADATA = 243;
 
-/** Each has the name and the version of its class in four bytes. */
+/** Skips a key's metadata. Each entry begins with four bytes for the name and version of its class. */
 export const skipKeyMetadata: Skip = many(row(fixed(4), skipParts));

@@ -1,6 +1,6 @@
 /**
- * Finds out whether a field or a member comes twice, without an object for each: numbers that follow from their bytes are put into a
- * table, and only texts with the same number are compared.
+ * Detects duplicate fields or members without allocating an object for each: their hashes go into a table, and only
+ * texts with equal hashes are compared.
  */
 import { HEAD_BYTES, type Layout, lengthAt } from '../../keyspace/record.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -8,10 +8,10 @@ import { noteProgress } from '../../../common/progress.ts';
 const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
 
-/** To allocate the table for a small collection would take longer than all the rest. */
+/** The table that all small collections reuse, since allocating one would take longer than the check. */
 const SHARED = new Uint32Array(1_024);
 
-/** `count`: of all texts in the record. */
+/** `count` is the number of all texts in the record. */
 export function hasTwice(record: Buffer, layout: Layout, count: number): boolean {
   // Open addressing, at most half full; 0 is a free place.
   const size = 2 * count + 1;

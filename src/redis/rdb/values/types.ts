@@ -1,4 +1,4 @@
-/** Reads a value of any type. Those that Piazza lacks are read over, and named. */
+/** Reads a value of any type from a dump. Types that Piazza lacks are skipped, and reported by name. */
 import { COLLECTION_TYPES, type CollectionType } from '../../types/table.ts';
 import type { Arrivals, Reading } from '../arrivals.ts';
 import { damaged } from '../dump-error.ts';
@@ -26,8 +26,8 @@ export const isLacking = (type: string): type is LackingType => LACKING.some((on
 export interface DumpValue {
   readonly type: 'string' | CollectionType | LackingType;
   /**
-   * A string, or the record of a collection (`keyspace/record.ts`). Undefined for what is only read over, and for what is larger
-   * than Piazza takes.
+   * A string, or the record of a collection (`keyspace/record.ts`). Undefined for a value that was skipped, or is too
+   * large for Piazza.
    */
   readonly value: Buffer | undefined;
   readonly isCollection: boolean;
@@ -35,7 +35,7 @@ export interface DumpValue {
 
 const STRING = 0;
 
-/** Each type with how it is read, by the number that stands before the key. */
+/** Maps each type number of a dump to its type and reader. */
 const byNumber = <Type, Way>(
   ...types: readonly (readonly [Type, Encodings<Way>])[]
 ): ReadonlyMap<number, readonly [Type, Way]> =>
@@ -70,21 +70,24 @@ export const isType = (number: number, family: Family): boolean =>
 export interface Limits {
   readonly family: Family;
   readonly templates?: Templates;
-  /** Of a string, or of a record. */
+  /** The maximum size of a string or a record. */
   readonly bytesMax: number;
-  /** Of a text in a collection; by default `bytesMax`. */
+  /** The maximum size of a text in a collection. Defaults to `bytesMax`. */
   readonly textBytesMax?: number;
-  /** A string that is longer than `bytesMax`, but not than this, comes in parts like a collection. */
+  /** The maximum size of a string. One above `bytesMax` comes in parts, like a collection. */
   readonly stringBytesMax?: number;
-  /** The most texts in a record, and who takes the parts of a collection that has more. If nobody does, that is too large. */
+  /**
+   * The maximum number of texts in a record. A larger collection is passed to `take` in parts; without `take` it is too
+   * large.
+   */
   readonly textsMax?: number;
   readonly take?: (part: DumpValue) => void;
   readonly encodingLimits?: EncodingLimits;
 }
 
 /**
- * `number`: of its type. Gives undefined for a collection without items. Some versions of
- * Redis have left one in a dump, and all pass over it.
+ * Reads a value whose type number is `number`. Returns undefined for an empty collection: some versions of Redis have
+ * left such in dumps, and all versions skip them.
  */
 export function* readValue(number: number, bytes: Arrivals, limits: Limits): Reading<DumpValue | undefined> {
   const collection = collections[limits.family].get(number);
@@ -121,7 +124,7 @@ function* readCollection(
 ): Reading<DumpValue | undefined> {
   const type = descriptor.name;
   const valueOf = (record: Buffer | string): DumpValue => {
-    // Redis keeps the form with times when the last one was taken away.
+    // Redis keeps a hash in the encoding with expiry times even after the last such time was removed.
     if (typeof record !== 'string')
       return { type, value: withoutExpired(record, stamp(0)), isCollection: true };
     throw damaged(`is damaged: the ${type} that ends at byte ${bytes.place} has ${record}`);
