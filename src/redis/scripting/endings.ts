@@ -5,7 +5,7 @@ import { Failure, type Reply } from '../../common/reply.ts';
 import type { Ending } from '../lua/task.ts';
 import type { ScriptKind } from './long-scripts.ts';
 
-/** Whether an error has ended it that would also end it in Redis, and not a limit of Piazza. */
+/** Whether the script ended with an error that would also end it in Redis, rather than at a limit of Piazza. */
 export const hasOwnError = ({ cause, reply }: Ending): boolean =>
   cause === 'error' && !(reply instanceof Failure && saysNothingWasDone(reply.text));
 
@@ -13,8 +13,9 @@ export const isKept = (ending: Ending, errors: ScriptErrors | undefined): boolea
   ending.cause === 'return' || (errors === 'keep' && hasOwnError(ending));
 
 /**
- * Only a server refuses a command so that it is sent again, or says that nobody knows what it did. `hasKeptWrites`: an error has
- * ended the script, and its writes stay, so no code may say that nothing was done.
+ * Prefixes `ERR` to a script's error whose code is reserved for servers: one that asks for a retry, or reports an
+ * unknown outcome. `hasKeptWrites`: the script failed but its writes stay, so the code must not claim that nothing was
+ * done either.
  */
 export function inOwnWords(reply: Reply, hasKeptWrites: boolean): Reply {
   if (!(reply instanceof Failure)) return reply;

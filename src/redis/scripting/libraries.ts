@@ -4,7 +4,7 @@
  *
  *     FUNCTION LOAD text ─► changedLibraries, at the coordinator ─► texts ─► librariesFrom, at every server ─► FCALL
  *
- * What a library keeps in its variables is not a part of it: it stays in a process for as long as the text stays the same.
+ * A library's variables are not replicated. They live in each process for as long as the library's text stays the same.
  */
 import { Failure } from '../../common/reply.ts';
 import { echoing } from '../commands/errors.ts';
@@ -14,7 +14,7 @@ import { splitInline } from '../protocol/inline.ts';
 
 export interface Library {
   readonly name: string;
-  /** A character stands for each byte. */
+  /** The source, with one character per byte. */
   readonly text: string;
   readonly functions: readonly LibraryFunction[];
 }
@@ -28,7 +28,10 @@ export type LibrariesChange =
 /** What becomes of the libraries that are there when others are restored. */
 export type Policy = 'append' | 'replace' | 'flush';
 
-/** Of all libraries. They are sent to each server in one message, and each compiles them when it starts. Servers of all versions take a text of this length. */
+/**
+ * The maximum total size of all libraries. They are sent to each server in one message, and compiled at every start.
+ * Servers of all versions accept a text of this length.
+ */
 export const LIBRARIES_BYTES_MAX = 8 << 20;
 const FUNCTIONS_MAX = 100_000;
 
@@ -40,13 +43,13 @@ const tooMany = new Failure(`ERR all libraries together can have at most ${FUNCT
 const tooManyLibraries = new Failure(`ERR there can be at most ${LIBRARIES_MAX} libraries`);
 const notFound = new Failure('ERR Library not found');
 
-/** Redis has no code for it. */
+/** Compares the whole text, since Redis has no error code for a missing library. */
 export const isLibraryNotFound = ({ code, message }: { code: string; message: string }): boolean =>
   `${code} ${message}` === notFound.text;
 
 export class Libraries {
   readonly all: ReadonlyMap<string, Library>;
-  /** Their names in lower case: clients may write them in any. */
+  /** The functions by lower-case name, since calls ignore case. */
   readonly #functions = new Map<string, LibraryFunction>();
 
   constructor(libraries: Iterable<Library> = []) {
@@ -74,7 +77,7 @@ export class Libraries {
     return new Libraries([...this.all.values()].filter((library) => library.name !== name));
   }
 
-  /** With these, too, unless they have a function that is there already, or there would be too much. */
+  /** Returns a copy with these libraries added. Fails if a function exists already, or a limit is exceeded. */
   with(added: readonly Library[]): Libraries | Failure {
     const known = added
       .flatMap(({ functions }) => functions)
@@ -103,7 +106,9 @@ export function changedLibraries(libraries: Libraries, change: LibrariesChange):
   }
 }
 
-/** If the libraries are already as this change would leave them, one that leaves them so without an error. Otherwise itself. */
+/**
+ * Makes a change idempotent: if it has already taken effect, returns a variant that succeeds without changing anything.
+ */
 export function repeatable({ all, texts }: Libraries, change: LibrariesChange): LibrariesChange {
   if (change.kind === 'load' && texts.includes(change.text)) return { ...change, isReplacing: true };
   if (change.kind === 'delete' && !all.has(change.name))
@@ -120,7 +125,7 @@ function loaded(libraries: Libraries, text: string, isReplacing: boolean): Libra
   const name = libraryNameIn(text);
   if (name instanceof Failure) return name;
   if (!isReplacing && libraries.all.has(name)) return echoing(`ERR Library '${name}' already exists`);
-  // Applications load theirs whenever they start. Nothing changes, and nobody needs to hear of it.
+  // Applications reload their libraries at every start. That is no change, so no other server needs to hear of it.
   if (libraries.all.get(name)?.text === text) return libraries;
   const functions = functionsIn(codeOf(text));
   if (functions instanceof Failure) return functions;
@@ -144,7 +149,10 @@ function restored(libraries: Libraries, texts: readonly string[], policy: Policy
   return kept.with([...found.all.values()]);
 }
 
-/** The first line says what the library is called. It stays there as an empty one, because errors name lines. */
+/**
+ * Strips the first line, which has the library's name. An empty line remains, so that line numbers in errors stay
+ * right.
+ */
 const codeOf = (text: string): string => text.slice(text.indexOf('\n'));
 
 /** The name in a first line such as `#!lua name=mylib`, or what is wrong with it. */
@@ -165,8 +173,8 @@ export function libraryNameIn(text: string): string | Failure {
 }
 
 /**
- * The libraries of these texts, which another server has checked. Those that have not changed are taken from `known`, with
- * their variables. A later version may know what this one does not: then the text is kept, and has no functions here.
+ * Compiles the libraries that another server has validated. Unchanged ones are reused from `known`, with their
+ * variables. A library that needs a later version keeps its text, but has no functions here.
  */
 export function librariesFrom(texts: readonly string[] = [], known = noLibraries): Libraries {
   if (texts.length === 0) return noLibraries;

@@ -14,7 +14,7 @@ import { LIBRARIES_BYTES_MAX } from './libraries.ts';
 
 const LIBRARY = 245;
 
-/** That of Redis 7.0. Later formats have the same bytes for a library. */
+/** The format version of Redis 7.0. Later formats encode a library in the same way. */
 const VERSION = 10;
 
 /** A length of 32 bits follows. */
@@ -49,7 +49,7 @@ export function textsIn(dump: Buffer): readonly string[] | Failure {
   return texts;
 }
 
-/** Everything has arrived, so what waits for more is cut off. */
+/** Runs a reader to its end. All bytes are there, so a pause means truncated input, and gives undefined. */
 function taken<T>(reading: Reading<T>): T | undefined {
   const { done, value } = reading.next();
   return done === true ? value : undefined;

@@ -5,7 +5,8 @@
  *     a run ─► its time is over ─► undone ─► a pause ─┬─► the next run, with three times as long, up to the limit (L4)
  *                                                     └─► killed: the next run ends before it begins
  *
- * A command is known by its words, which stay the same array while it is at a slave. A transaction begins again as a whole.
+ * A command is identified by its array of arguments, which stays the same object at a slave. A transaction restarts as
+ * a whole.
  * This file does not keep commands, or run them.
  */
 import { BUSY_THRESHOLD_MS, BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
@@ -17,15 +18,15 @@ export interface LongScript {
   readonly kind: ScriptKind;
   /** A script's digest, or a function's name. */
   readonly name: string;
-  /** The first words of its command, with a character for each byte. */
+  /** The first arguments of the script's command, with one character per byte. */
   readonly command: readonly string[];
-  /** How long it has run, in all its runs. */
+  /** The total time of all the script's runs. */
   readonly ranMs: number;
   /** Whether other clients get BUSY. */
   readonly isRefusing: boolean;
 }
 
-/** Ends a run. Nothing may be kept of the command that it is a part of. */
+/** Thrown to interrupt a script's run. The whole command or transaction must then be undone. */
 export class Interruption extends Error {
   override readonly name = 'Interruption';
   readonly script: Pick<LongScript, 'kind' | 'name' | 'command'>;
@@ -52,29 +53,32 @@ export function unlessInterrupted<Result>(work: () => Result): Result | 'later' 
 /** A command with a script that has been interrupted. */
 interface Interrupted {
   readonly script: LongScript;
-  /** Which of the command's scripts that is, counted from 1. */
+  /** The position of the interrupted script among the command's scripts, counted from 1. */
   readonly place: number;
   readonly runMs: number;
   readonly pausedUntil: number;
-  /** When its runs end at the latest. */
+  /** When the command's runs must end at the latest. */
   readonly deadline: number;
-  /** The places of its scripts that are killed. */
+  /** The positions of the command's scripts that were killed. */
   readonly killed: Set<number>;
 }
 
-/** The runs that are undone take at most one and a half times as long as the last of them. */
+/**
+ * The factor by which each run is longer than the last. All undone runs together take at most 1.5 times the last of
+ * them.
+ */
 const GROWTH = 3;
 
 /**
- * The time by the clock for all runs behind the first. On a busy machine their processor time could take longer than others wait for
- * a busy slave, and then the partition would fail over (B2).
+ * The limit on elapsed time for all runs after the first. On a busy machine their processor time could take longer than
+ * others wait for a busy slave, and the partition would fail over (B2).
  */
 const RERUNS_MS_MAX = 0.75 * BUSY_WAIT_MS_MAX;
 
 /** A pause is as long as the run before it, within these bounds. A client needs some of it to connect, log in and kill. */
 const PAUSE = { msMin: 100, msMax: 500 };
 
-/** A command that has not run again so long after its pause has been refused, or has gone to another owner. */
+/** If a command has not run again this long after its pause, it was refused or has gone to another owner. */
 export const OVERDUE_MS = 1_000;
 
 const NONE: readonly LongScript[] = [];
@@ -86,7 +90,7 @@ export class LongScripts {
   onChange: () => void = () => undefined;
   readonly #clock: () => number;
   readonly #commands = new WeakMap<readonly Buffer[], Interrupted>();
-  /** Those that wait for their next run, or are in it. */
+  /** The interrupted commands that await their next run, or are in it. */
   readonly #open = new Set<Interrupted>();
   /** The command that is being evaluated, and how many of its scripts have begun. */
   #command: readonly Buffer[] | undefined;
@@ -96,7 +100,7 @@ export class LongScripts {
     this.#clock = clock;
   }
 
-  /** Those that can be killed now. */
+  /** The scripts that can be killed now. */
   get scripts(): readonly LongScript[] {
     return this.#open.size === 0 ? NONE : this.#waiting.map(({ script }) => script);
   }
@@ -117,7 +121,7 @@ export class LongScripts {
     return [...this.#open];
   }
 
-  /** This command is evaluated from now on. Scripts of any other are never interrupted. */
+  /** Marks the start of a command's evaluation. Scripts that run outside `enter` and `leave` are never interrupted. */
   enter(command: readonly Buffer[]): void {
     this.#command = command;
     this.#place = 0;
@@ -142,7 +146,7 @@ export class LongScripts {
     if (before?.killed.has(this.#place) === true) return 'killed';
     if (this.thresholdMs === 0) return limitMs;
     if (before === undefined) return Math.min(this.thresholdMs, limitMs);
-    // A last run that is hardly longer than this one would not be worth another beginning.
+    // Go straight to the limit if it is near: a last run that is hardly longer would not be worth another restart.
     const runMs = GROWTH * before.runMs;
     return 2 * runMs > limitMs ? limitMs : runMs;
   }
@@ -170,7 +174,7 @@ export class LongScripts {
     this.onChange();
   }
 
-  /** Kills those of this kind that wait for their next run. Returns whether there was one. */
+  /** Kills the scripts of this kind that await their next run. Returns whether there was one. */
   kill(kind: ScriptKind): boolean {
     const found = this.#waiting.filter(({ script }) => script.kind === kind);
     for (const one of found) {

@@ -7,7 +7,9 @@ import { functionIn, shaIn } from './script-words.ts';
 
 export type KnownScripts = Pick<Interpreter, 'book' | 'libraries'>;
 
-/** Whether what `EVAL`, `EVALSHA` or `FCALL` calls has the flag `no-writes`. A text is not remembered for this. */
+/**
+ * Whether the code that `EVAL`, `EVALSHA` or `FCALL` calls has the flag `no-writes`. Adds nothing to the script cache.
+ */
 export function hasNoWrites(args: readonly Buffer[], { book, libraries }: KnownScripts): boolean {
   const name = functionIn(args);
   const sha = shaIn(args);

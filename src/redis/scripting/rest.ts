@@ -5,13 +5,16 @@
  *     slow commands ─► a slice is used up ─► no command begins for a moment ─► those who waited, the last one last
  */
 
-/** Quicker ones are not counted. As many of them as a connection can have unanswered take less than a window. */
+/**
+ * Commands faster than this are not counted. Even a connection's full backlog of them takes less than the failure
+ * timeout.
+ */
 const QUICK_MS = 0.2;
 
-/** No command begins when so much was taken since the last rest. */
+/** How long slow commands may run in total before a rest. */
 const SLICE_MS = 40;
 
-/** Enough for a round trip to the replicas. */
+/** The length of a rest: enough for a round trip to the replicas. */
 const REST_MS = 4;
 
 export class Rest {
@@ -19,14 +22,14 @@ export class Rest {
   #workedMs = 0;
   /** When the last slow command ended. */
   #endedAt = 0;
-  /** Undefined: it does not rest. */
+  /** The end of the current rest; undefined if there is none. */
   #until: number | undefined;
 
   constructor(clock: () => number) {
     this.#clock = clock;
   }
 
-  /** How long it still rests. 0: not at all. */
+  /** The time left of the current rest; 0 if there is none. */
   get leftMs(): number {
     if (this.#until === undefined) return 0;
     const leftMs = this.#until - this.#clock();
@@ -34,7 +37,7 @@ export class Rest {
     return Math.max(0, leftMs);
   }
 
-  /** A command begins. What this returns is for `end`. */
+  /** Starts timing a command. Pass the result to `end`. */
   begin(): number {
     return this.#clock();
   }
@@ -42,7 +45,7 @@ export class Rest {
   end(began: number): void {
     const ended = this.#clock();
     if (ended - began < QUICK_MS) return;
-    // Such a gap was as good as a rest.
+    // A long enough gap between slow commands counts as a rest.
     if (began - this.#endedAt >= REST_MS) this.#workedMs = 0;
     this.#endedAt = ended;
     this.#workedMs += ended - began;
@@ -53,8 +56,8 @@ export class Rest {
 }
 
 /**
- * Takes out those who have waited for the end of a rest. The first to wait is usually the one whose command was slow, and has more
- * of them. It goes behind the others, or they would never have their turn.
+ * Empties the set of those waiting for a rest to end, and returns them with the first moved to the back. The first
+ * usually sent the slow command and has more, so it would otherwise starve the others.
  */
 export function takeInTurn<T>(waiting: Set<T>): readonly T[] {
   const all = [...waiting];

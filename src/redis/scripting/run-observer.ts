@@ -10,7 +10,7 @@ export interface Call {
 }
 
 export interface RunObserver {
-  /** Returns what `run` returns, which runs the command. */
+  /** Wraps one command: calls `run`, and returns its reply. */
   around(call: Call, run: () => Reply): Reply;
   /** The script's user may not run a command. */
   denied(denial: Denial): void;

@@ -23,7 +23,7 @@ export const noScript = new Failure('NOSCRIPT No matching script. Please use EVA
 /** The keys and arguments, or what is wrong with them. */
 export const scriptWordsIn = (args: readonly Buffer[]): ScriptWords | Failure => wordsIn(args, notAnInteger);
 
-/** The same for a function. */
+/** The keys and arguments of a function call, or what is wrong with them. */
 export const functionWordsIn = (args: readonly Buffer[]): ScriptWords | Failure => wordsIn(args, badNumber);
 
 const FIRST_KEY = 3;

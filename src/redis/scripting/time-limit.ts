@@ -2,20 +2,21 @@
  * The time limit of scripts and transactions (protocol, L4). It counts processor time, so that the same script fits on an idle
  * machine and on a busy one.
  *
- * That time costs a call of the system, and never passes faster than the clock. So it is read only when it may be over.
+ * Reading the processor time costs a system call, and it never advances faster than the clock. So it is read only when
+ * the limit may have been reached.
  */
 
 export interface Clocks {
-  /** In milliseconds. It goes on while a script runs. */
+  /** A clock in milliseconds that advances while a script runs. */
   readonly clock: () => number;
-  /** The processor time so far, in milliseconds. Left out: all time counts. */
+  /** The processor time so far, in milliseconds. Without it, elapsed time counts. */
   readonly processorMs?: () => number;
 }
 
-/** Most are done sooner. They are taken to have had a processor until then. */
+/** When the processor time is first read. Most scripts finish sooner. All time until then counts as processor time. */
 const FIRST_LOOK_MS = 10;
 
-/** From now on it says whether so much processor time was used. */
+/** Starts a timer. The returned function says whether `limitMs` of processor time have been used. */
 export function timerOf({ clock, processorMs }: Clocks, limitMs: number): () => boolean {
   const began = clock();
   if (processorMs === undefined) return () => clock() >= began + limitMs;

@@ -1,10 +1,13 @@
 /** Scripts that an error has undone after they had written (protocol, L2). Redis keeps such writes, so operators are told. */
 
-/** An application that depends on the difference meets it all the time. */
+/**
+ * The minimum interval between warnings, since an application that relies on Redis' behaviour triggers them all the
+ * time.
+ */
 const LOG_EVERY_MS = 60_000;
 
 export class UndoneScripts {
-  /** Since the start of the process. */
+  /** The number of undone scripts since the process started. */
   count = 0;
   readonly #clock: () => number;
   readonly #warn: (text: string) => void;
