@@ -7,7 +7,7 @@ import { Pairs, type Reply } from '../../common/reply.ts';
 import { nodeIdOfGateway } from '../commands/cluster/node-id.ts';
 import type { Instance, Topology } from './topology.ts';
 
-/** Also numbers are strings here, in both versions of the protocol. */
+/** A Sentinel sends numbers as strings, too, in both RESP2 and RESP3. */
 export const bulk = (value: string | number): Buffer => Buffer.from(`${value}`, 'latin1');
 
 type Fields = Readonly<Record<string, string | number>>;

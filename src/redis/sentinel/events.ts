@@ -49,7 +49,10 @@ function masterEvents(
       ];
 }
 
-/** After a failover. If no replica is left, the old master is reported as one that is down, as Redis does. */
+/**
+ * The replica events after a failover. If no replica is left, the old master is reported as a replica that is down, as
+ * in Redis.
+ */
 function newReplicaEvents(before: Topology, after: Topology): readonly Event[] {
   const events = replicaEvents([], after.replicas);
   return events.length > 0 ? events : [['+sdown', replicaWordsOf(before.master)]];

@@ -29,10 +29,13 @@ import { sentinelInfo } from './sentinel-info.ts';
 import type { Topology } from './topology.ts';
 import { DatasetState } from '../session/dataset-state.ts';
 
-/** Longer than a failover takes, also if the leader has died with the master. */
+/** How long a query waits for a master: longer than a failover takes, even if the leader has died with the master. */
 export const FAILOVER_WAIT_MS = 2_000;
 
-/** Every event is compared with every pattern, in the thread that decides failovers. Redis has some forty events. */
+/**
+ * The subscription limit per client. Every event is matched against every pattern, in the thread that decides
+ * failovers. Redis has some forty events.
+ */
 const SUBSCRIPTIONS_MAX = 64;
 
 const NAMES: ReadonlySet<string> = new Set([
@@ -53,7 +56,7 @@ const NAMES: ReadonlySet<string> = new Set([
 
 const COMMANDS = commands.filter(({ name }) => NAMES.has(name));
 
-/** These need no topology. */
+/** The subcommands that need no topology. */
 const ABOUT_ITSELF: ReadonlySet<string> = new Set(['sentinel|help', 'sentinel|myid', 'sentinel|ckquorum']);
 
 const onlyOwnClient = new Failure(
@@ -70,14 +73,14 @@ const failoverNeedsPassword = new Failure(
 );
 
 export interface SentinelHandlerOptions extends Omit<SentinelOptions, 'publish'> {
-  /** Of this port alone. */
+  /** The accounts of the Sentinel port, separate from those of the data port. */
   readonly accounts: Accounts;
   /** What INFO says of the process. `commands`: how many were taken here. */
   readonly info: (commands: number) => readonly InfoSection[];
   readonly warn: (text: string) => void;
-  /** Whether a client that has been let in may move the master. Left out: yes. */
+  /** Whether a logged-in client may force a failover. By default, all may. */
   readonly mayFailOver?: ((client: Connection) => boolean) | undefined;
-  /** Moves the master. `then` gets the reply. Left out where the master is a gateway. */
+  /** Forces a failover, and passes the reply to `then`. Absent where the master is a gateway. */
   readonly failover?: ((by: string, then: (reply: Reply) => void) => void) | undefined;
 }
 
@@ -88,7 +91,7 @@ export class SentinelHandler {
   readonly #subscribers: Subscribers;
   readonly #aclGuard: AclGuard;
   readonly #connections = new Set<Connection>();
-  /** Those whose question waits for the end of a failover. */
+  /** The connections whose query waits for the end of a failover. */
   readonly #waiting = new Set<Connection>();
   #verdict: Verdict = 'wait';
   #cancelWait: (() => void) | undefined;
@@ -130,7 +133,7 @@ export class SentinelHandler {
     };
   }
 
-  /** Called whenever the topology may be another. */
+  /** Called whenever the topology may have changed. */
   refresh(): void {
     const before = this.#verdict;
     this.#verdict = this.#verdictOn(this.#sentinel.refresh());
@@ -194,7 +197,7 @@ export class SentinelHandler {
   }
 
   #refusalOf(connection: Connection, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
-    // At a gateway, SENTINEL needs no log-in. This port has a password of its own for just that.
+    // SENTINEL is flagged `no_auth` for gateways, but this port's password exists to protect that very command.
     const needsLogIn = spec.name === 'sentinel' || !spec.flags.includes('no_auth');
     if (connection.user === undefined && needsLogIn) return this.accounts.whyNobody();
     if (isSubscribe(spec) && connection.subscriptions + args.length - 1 > SUBSCRIPTIONS_MAX) return tooMany;

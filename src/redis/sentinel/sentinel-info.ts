@@ -3,7 +3,7 @@ import { formatAddress } from '../../common/address.ts';
 import type { InfoField, InfoSection } from '../session/info/info.ts';
 import type { Topology } from './topology.ts';
 
-/** Libraries take a server for a master if it has a section `Replication`. */
+/** The sections to show. `Replication` is omitted, since libraries take a server that has it for a master. */
 const KEPT: ReadonlySet<string> = new Set(['Server', 'Clients', 'Stats', 'CPU']);
 
 interface SentinelFacts {

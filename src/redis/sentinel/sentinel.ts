@@ -4,11 +4,11 @@
  *     SENTINEL GET-MASTER-ADDR-BY-NAME mymaster ─► the master of the topology
  *     the topology changes ─► +switch-master mymaster …, and other events
  *
- * It decides no failover, and does not know where the topology comes from. It answers at a gateway's port, or at a port of its
- * own (`sentinel-handler.ts`).
+ * This Sentinel decides no failover, and does not know where the topology comes from. It answers at a gateway's port,
+ * or at a port of its own (`sentinel-handler.ts`).
  *
- * Applications have names of their own for the master, and all are right. But listeners compare the name in an event with
- * theirs, so names that were asked for are remembered.
+ * Applications have their own names for the master, and any name is accepted. But listeners compare the name in an
+ * event with theirs, so the names that clients ask for are remembered.
  */
 import { type Address, hostIn, plainHost } from '../../common/address.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -20,21 +20,24 @@ import { bulk, describeMaster, describeReplica, describeSentinel } from './descr
 import { type Event, eventsBetween } from './events.ts';
 import type { Topology } from './topology.ts';
 
-/** Anybody may ask, and each name multiplies the events. Beyond this, the one that was asked for longest ago is forgotten. */
+/**
+ * The maximum number of master names remembered, since anybody may ask and each name multiplies the events. The least
+ * recently used is dropped.
+ */
 const ASKED_MAX = 64;
 
-/** Events are words with blanks between them. */
+/** A valid master name. It has no blanks, since they separate the words of an event. */
 const NAME = /^[^\0- ]{1,128}$/;
 
 /**
- * Answers name a new master so much sooner than events do. ioredis with `failoverDetector` gives up for good if it hears of a
- * switch while it is asking for the master, and at the end of a failover everybody is asking.
+ * How long events lag behind replies in naming a new master. ioredis with `failoverDetector` gives up for good if it
+ * hears of a switch while it is asking for the master, and at the end of a failover everybody is asking.
  */
 const EVENTS_AFTER_MS = 200;
 
 const noSuchMaster = new Failure('ERR No such master with that name');
 
-/** With this code, Sentinels of Redis have sent clients on to the next. */
+/** Redis' Sentinels have used this error code to send clients on to the next Sentinel. */
 const unknown = new Failure('IDONTKNOW this server hears no leader of its cluster: ask another Sentinel');
 
 const noQuorum = new Failure('NOQUORUM this server hears no leader of its cluster');
@@ -45,21 +48,21 @@ const noFailover = new Failure(
 
 export interface SentinelOptions {
   readonly clock: Clock;
-  /** Those of the settings. */
+  /** The configured master names. */
   readonly names: readonly string[];
   /** Undefined while what this server knows may be outdated. */
   readonly topology: () => Topology | undefined;
-  /** To the clients of this port alone. */
+  /** Publishes an event to the clients of this port only. */
   readonly publish: (event: { readonly channel: Buffer; readonly payload: Buffer }) => void;
 }
 
 export class Sentinel {
-  /** Those that `MASTERS` lists. */
+  /** The master names that `SENTINEL MASTERS` lists. */
   readonly names: readonly string[];
   readonly #options: SentinelOptions;
-  /** The latest comes last. */
+  /** The master names that clients have asked for, most recent last. */
   readonly #asked = new Set<string>();
-  /** The last one that was known. */
+  /** The last known topology. */
   #known: Topology | undefined;
 
   constructor(options: SentinelOptions) {
@@ -67,7 +70,9 @@ export class Sentinel {
     this.names = [...new Set(options.names)];
   }
 
-  /** Publishes what has changed, and returns the topology. Called whenever that may be another, and before every answer. */
+  /**
+   * Publishes what has changed, and returns the topology. Called whenever it may have changed, and before every answer.
+   */
   refresh(): Topology | undefined {
     const before = this.#known;
     const after = this.#options.topology();
@@ -101,7 +106,7 @@ export class Sentinel {
     return answerAbout(name, subcommand, topology);
   }
 
-  /** Whoever has not logged in hears of the master alone. */
+  /** The topology as this client may see it. A client that has not logged in sees only the master. */
   topologyFor(client: AclClient): Topology | undefined {
     const topology = this.refresh();
     if (topology === undefined) return undefined;

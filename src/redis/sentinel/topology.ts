@@ -7,16 +7,16 @@ import { partition, type SlaveId } from '../../common/ids.ts';
 import type { SlaveRecord, View } from '../../common/view.ts';
 
 export interface Instance extends Address {
-  /** `suspect`: it has not been heard of late, but is not declared dead. */
+  /** `suspect`: the instance has been silent lately, but is not declared dead. */
   readonly health: 'up' | 'suspect' | 'down';
 }
 
 export interface Topology {
   readonly master: Instance;
   readonly replicas: readonly Instance[];
-  /** The others. */
+  /** The other Sentinels. */
   readonly sentinels: readonly Address[];
-  /** It rises with every failover. */
+  /** Rises with every failover. */
   readonly epoch: number;
   /** The master is on this machine, which may have several addresses. Each client is told the one that it has dialled. */
   readonly isHostDialled?: boolean;
@@ -39,20 +39,22 @@ export function ownerTopologyOf(view: View, sentinels: readonly Address[]): Topo
   return { master: instanceOf(owner, owner.port), replicas, sentinels, epoch };
 }
 
-/** Where every slave is a gateway: those that live, beginning with the one that has been there longest. */
+/** The live slaves, longest-serving first. For clusters in which every slave is a gateway. */
 export const gatewaysOf = ({ slaves }: View): readonly SlaveRecord[] =>
   [...slaves.values()]
     .filter(({ stage }) => stage !== 'dead')
     .sort((a, b) => (a.arrival ?? 0) - (b.arrival ?? 0) || (a.id < b.id ? -1 : 1));
 
-/** A gateway is the master. It has no replicas. */
+/** The topology in which a gateway is the master, without replicas. */
 export const gatewayTopologyOf = (
   { host, port }: Address,
   sentinels: readonly Address[],
   { epoch }: View,
 ): Topology => ({ master: { host, port, health: 'up' }, replicas: [], sentinels, epoch });
 
-/** As the gateway in the slave `self` sees it. `isReached`: whether another slave is taken to live. */
+/**
+ * The topology as seen by the gateway in the slave `self`. `isReached` says whether another slave is considered alive.
+ */
 export function slaveTopologyOf(
   view: View,
   self: SlaveId,

@@ -21,7 +21,7 @@ import { SentinelHandler, type SentinelHandlerOptions } from '../sentinel-handle
 const KiB = 1024;
 const MiB = 1024 * 1024;
 
-/** Anybody may connect, and all that is said here is short. */
+/** Tight limits, since anybody may connect, and Sentinel commands and replies are short. */
 const LIMITS: Partial<RespLimits> = {
   request: { argumentBytesMax: KiB, argumentsMax: 128, commandBytesMax: 16 * KiB },
   processGatheredBytesMax: 32 * MiB,
@@ -39,7 +39,7 @@ export interface SentinelPortOptions
 }
 
 export interface SentinelPort extends Bound {
-  /** The topology may be another. */
+  /** To be called when the topology may have changed. */
   refresh(): void;
 }
 
