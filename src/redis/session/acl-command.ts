@@ -1,7 +1,4 @@
-/**
- * ACL: what users may do, as far as it only has to be looked up. Changes go to the coordination server
- * (`coordination/settings/users.ts`).
- */
+/** The read-only subcommands of ACL. Changes go to the coordination server (`coordination/settings/users.ts`). */
 import type { Accounts } from '../users/accounts.ts';
 import { denialOf, denialOfAbsent, denialText } from '../users/permission.ts';
 import type { Place } from '../users/databases.ts';
@@ -38,7 +35,7 @@ const subcommands: Readonly<Record<string, SessionCommand>> = {
   help: () => help,
 };
 
-/** These take one argument at most. */
+/** The subcommands that take at most one argument. */
 const WITH_OPTION: ReadonlySet<string> = new Set(['cat', 'genpass', 'log']);
 
 export const acl: SessionCommand = (args, session, deps) => {
@@ -50,7 +47,10 @@ export const acl: SessionCommand = (args, session, deps) => {
 const tooMany = (word: Buffer | undefined): Failure =>
   echoing(`ERR unknown subcommand or wrong number of arguments for '${textOf(word)}'. Try ACL HELP.`);
 
-/** Valkey has `databases` in front of `selectors`, where node-redis would take it for them. */
+/**
+ * The reply to ACL GETUSER. Unlike in Valkey, `databases` comes last, because node-redis would mistake it for
+ * `selectors`.
+ */
 const described = (user: User): Reply =>
   new Pairs([
     ['flags', [user.isOn ? 'on' : 'off', ...(user.isOpen ? ['nopass'] : [])].map(bytesOf)],

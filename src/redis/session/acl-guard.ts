@@ -70,7 +70,10 @@ export class AclGuard {
     return logsIn && this.#brakes(connection);
   }
 
-  /** The error for one more log-in in a transaction that has several. They run at once, so the brake cannot come between them. */
+  /**
+   * The error if a transaction has too many logins. They run together, so the delay after wrong passwords cannot slow
+   * them down.
+   */
   refusalOfLogIn(
     { transaction }: GuardedClient,
     spec: CommandSpec,
@@ -90,7 +93,7 @@ export class AclGuard {
     return true;
   }
 
-  /** Who a client is when the users have changed. Undefined if it has to log in, or to do so again. */
+  /** The client's user after the users have changed. Undefined if the client has to log in (again). */
   userNow(connection: Session): User | undefined {
     return this.#accounts.userNow(connection);
   }
@@ -99,7 +102,9 @@ export class AclGuard {
     this.#braked.delete(connection);
   }
 
-  /** The error if the client's user may not run this command. `database`: where it runs, if that is not where the client's next one does. */
+  /**
+   * The error if the client's user may not run this command. `database` defaults to that of the client's next command.
+   */
   denialOf(
     client: GuardedClient,
     spec: CommandSpec,
@@ -109,7 +114,7 @@ export class AclGuard {
     const { connection } = client;
     if (connection.user?.mayDoAll === true) return undefined;
     const denial = this.#accounts.denialOf(connection, spec, args, this.#placeOf(client, database));
-    // Only what is queued has a database of its own, and EXEC is the command that will run it.
+    // Only queued commands pass a `database`, so the denial is logged for the EXEC that would run them.
     return denial && this.#errorFor(client, denial, database === undefined ? nameOf(spec, args) : 'exec');
   }
 
@@ -117,7 +122,7 @@ export class AclGuard {
     return { database, databases: this.#server.databases };
   }
 
-  /** In a transaction, a SELECT that is queued counts already. */
+  /** The database of the client's next command, taking a queued SELECT into account. */
   #nextDatabaseOf({ connection, transaction }: GuardedClient): number {
     const last = transaction.queued.at(-1);
     const before = last?.database ?? connection.database;
@@ -126,7 +131,7 @@ export class AclGuard {
     return selected instanceof Failure ? before : selected;
   }
 
-  /** The same, or the error if no client may run it now. */
+  /** Like `denialOf`, but also refuses commands that no client may run during loading or a move. */
   refusalOf(
     client: GuardedClient,
     spec: CommandSpec,
@@ -160,7 +165,7 @@ export class AclGuard {
     return this.#errorFor(client, user && denialOfAbsent(user, args));
   }
 
-  /** The same for `PIAZZA word …`. */
+  /** The error if the client may not run `PIAZZA word …`. */
   refusalOfOurs(client: GuardedClient, word: Buffer, args: readonly Buffer[]): Failure | undefined {
     const { user } = client.connection;
     const isFree = user?.mayDoAll === true && !this.#dataset.isLoading && this.#dataset.move === undefined;
@@ -174,7 +179,7 @@ export class AclGuard {
         denialOfOurs(user, `piazza|${word.toString('latin1').toLowerCase()}`, this.#placeOf(client)),
       );
     const checked = checkCommand(carried);
-    // What is wrong with it is said where it is run.
+    // An invalid wrapped command gets its error where it is run.
     return checked instanceof Failure ? undefined : this.refusalOf(client, checked.spec, carried);
   }
 

@@ -13,7 +13,7 @@ import { notBusy } from './scripting.ts';
 import type { Standalone } from './standalone.ts';
 import type { Queued } from './transactions/transaction.ts';
 
-/** What it uses of `dispatcher.ts`. */
+/** What this file needs from `dispatcher.ts`. */
 interface BusyDeps {
   readonly pubsub: { readonly scripts: RunningScripts };
   readonly standalone: Standalone | undefined;
@@ -34,8 +34,8 @@ const runningScriptOf = ({ pubsub, standalone }: BusyDeps): LongScript | undefin
   pubsub.scripts.running(standalone !== undefined);
 
 /**
- * BUSY, if this command is refused now. A client with unanswered commands waits instead: it may be the one whose script runs, and
- * Redis would not read from that.
+ * The BUSY error, if this command is refused now. A client with unanswered commands waits instead: the running script
+ * may be its own, and Redis would not read from that client.
  */
 export function refusalWhileBusy(
   connection: DispatcherConnection,

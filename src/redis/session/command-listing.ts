@@ -52,7 +52,7 @@ export function listCommands(args: readonly Buffer[], ofPort: Specs, names = REA
   }
 }
 
-/** Also of a subcommand. Empty if the command has lost this name. */
+/** The real name of a command or `command|subcommand`. Empty if `rename-command` has taken this name away. */
 function realNameOf(name: Buffer, names: CommandNames): Buffer {
   const end = name.includes('|') ? name.indexOf('|') : name.length;
   const real = names.realNameOf(name.subarray(0, end));
@@ -67,7 +67,7 @@ function info(names: readonly Buffer[], known: Specs): Reply {
   });
 }
 
-/** The command with this name. That of a subcommand includes its container: `client|id`. */
+/** The command with this name. A subcommand's name includes its container: `client|id`. */
 function specOf(name: Buffer, known: Specs): CommandSpec | undefined {
   noteProgress();
   const bar = name.indexOf('|');
@@ -192,7 +192,10 @@ function getKeys(args: readonly Buffer[], shown: (name: Buffer, flags: readonly 
   );
 }
 
-/** A SET without GET only overwrites. Of other commands whose use depends on their options, the widest use is named. */
+/**
+ * The access flags of a key. A SET without GET only overwrites. Other commands whose access depends on their options
+ * report the widest.
+ */
 function flagsOf({ flags }: KeySearch, { name }: CommandSpec, args: readonly Buffer[]): readonly string[] {
   if (name === 'set' && !args.slice(3).some((word) => isWord(word, 'get'))) return ['OW', 'update'];
   return flags.filter((flag) => flag !== 'variable_flags');

@@ -6,7 +6,7 @@ import type { DispatcherConnection } from './role.ts';
 import type { Queued } from './transactions/transaction.ts';
 import { replyOfRewrite, type Rewrites } from './config/rewrites.ts';
 
-/** Returns false for any other command. */
+/** Runs and answers CONFIG REWRITE. Returns false for any other command, or if there is no file. */
 export function answerRewrite(
   connection: DispatcherConnection,
   { spec, args }: Queued,

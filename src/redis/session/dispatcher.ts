@@ -242,7 +242,10 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     });
   }
 
-  /** For what a script without keys has published, before the script is answered. What it returns publishes, after that. */
+  /**
+   * Reserves a place for the messages of a script without keys. Call this before the script is answered, and the
+   * returned function afterwards to publish them.
+   */
   reserveMessages(id: number, messages: readonly Message[]): () => void {
     return this.subscribers.publishers.reserveFor(this.#clients.get(id)?.connection, messages);
   }
@@ -278,8 +281,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   }
 
   /**
-   * The client, if its reads need not stop here: it may do everything, nobody monitors, tracks or pauses them, none is to be
-   * queued, and all are in database 0.
+   * The client, if its reads may bypass the dispatcher: it may do everything, is in database 0 and in no transaction,
+   * and nothing monitors, tracks or pauses its reads.
    */
   passing(connection: C['connection']): C | undefined {
     const { id, user } = connection;
@@ -296,7 +299,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     return client?.transaction.isOpen === true ? undefined : client;
   }
 
-  /** So many of its reads have been answered without stopping here. */
+  /** Counts reads of this client that were answered without the dispatcher. */
   passed({ connection }: C, count: number, lastCommand: string): void {
     this.#commands += count;
     connection.lastCommand = lastCommand;
@@ -311,8 +314,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   }
 
   /**
-   * The users have changed. Clients keep theirs, and those are closed whose user is gone, or who receive what it may no
-   * longer have.
+   * Applies changed users to connected clients. A client is disconnected if its user is gone, or may no longer receive
+   * the messages that it gets.
    */
   usersChanged(): void {
     for (const client of this.#clients.values()) if (!client.isServer) this.#review(client);
@@ -363,7 +366,10 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     else this.#run(client, other.spec, other.request);
   }
 
-  /** Tells all who follow what clients send. Returns an error if this client may not send the command now. */
+  /**
+   * Reports the command to tracking, MONITOR and script statistics. Returns an error if this client may not send it
+   * now.
+   */
   #notice(client: C, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
     const { connection } = client;
     connection.lastCommand = nameOf(spec, args);
@@ -384,7 +390,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
       this.#answer(client, spec, request);
   }
 
-  /** Whether the client may not run this command, or not now. */
+  /** Returns true if the command was refused or held back. */
   #stops(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
     const denial =
       this.#aclGuard.refusalOf(client, spec, args) ??
@@ -428,7 +434,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
 
   #onKeys(client: C, spec: CommandSpec, request: Request): void {
     const { args } = request;
-    // The clients of a gateway are blocked there.
+    // A gateway blocks its own clients, so commands from a server do not block here.
     if (spec.blocks !== undefined && !client.isServer && this.#blocks(client, spec, args)) return;
     if (this.#migrations?.takes(client, spec, args) === true || this.#stepping.takes(client, spec, args))
       return;
@@ -445,7 +451,9 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     return block(client, { spec, args, denial }, this.blocked, this.#role);
   }
 
-  /** A command that needs no key. The role sees to what all servers must hear of. */
+  /**
+   * Runs a command that needs no key. Changes of users and libraries go to the role, which brings them to all servers.
+   */
   #settle(client: C, { spec, args }: Queued): void {
     if (answerAboutScript(client.connection, { spec, args }, this)) return;
     if (takeOverBy(client.connection, { spec, args }, this.#options)) return;
@@ -463,7 +471,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     client.connection.reply(reply);
   }
 
-  /** A CONFIG that waits for the leader or for a disk. */
+  /** Handles a CONFIG that must wait for the leader or for a disk. Returns false for any other command. */
   #takesSlowConfig({ connection }: C, command: Queued): boolean {
     return (
       passOnMaxmemoryChange(connection, command, this.settings) ||

@@ -1,6 +1,6 @@
 /**
- * FUNCTION: what there is to look up, and what a client wants to change. The coordination server changes the libraries
- * (`coordination/settings/users.ts`).
+ * FUNCTION: answers the read-only subcommands, and parses those that change libraries. The coordination server makes
+ * the changes (`coordination/settings/users.ts`).
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, Members, OK, Pairs, type Reply, Simple } from '../../common/reply.ts';
@@ -22,7 +22,7 @@ import { helpOf, isFlushMode, notBusy } from './scripting.ts';
 import type { SessionCommand } from './session.ts';
 import { ArgumentParser } from '../commands/parse/argument-parser.ts';
 
-/** FUNCTION, which is no name for a constant. */
+/** The FUNCTION command. The name is plural because `function` is a reserved word. */
 export const functions: SessionCommand = (args, _, { libraries }) => {
   const [, word = EMPTY, ...more] = args;
   if (isWord(word, 'list')) return listOf(libraries, more);
@@ -117,8 +117,8 @@ export function librariesOrderIn([, word = EMPTY, ...more]: readonly Buffer[]): 
 }
 
 /**
- * The answer of a server that changes no libraries. Applications that remove all before they begin do so at every server, and
- * hear no error where there are none.
+ * The reply at a server that cannot change libraries. FLUSH succeeds if there are none, since applications send it to
+ * every server at startup.
  */
 export function answerElsewhere(args: readonly Buffer[], { all }: Libraries): Reply {
   const order = librariesOrderIn(args);

@@ -10,7 +10,7 @@ import { Failure } from '../../common/reply.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import { JoinedLists } from '../protocol/joined-lists.ts';
 
-/** For all answers that are being gathered. */
+/** The memory limit for all answers that are being gathered. */
 const BYTES_MAX = 512 << 20;
 
 const tooLarge = fault(
@@ -23,11 +23,11 @@ export interface ListPart<List = Buffer> {
   /** The element with which the next part begins, and how many there are in all. */
   readonly next: number;
   readonly total: number;
-  /** A buffer has it encoded as the client wants it. */
+  /** The part's elements. As a Buffer, they are encoded in the client's version of RESP. */
   readonly list: List;
 }
 
-/** Asks for the part that begins with this element. `hear` is called once, with it or with an error. */
+/** Asks for the part that begins at element `from`. `hear` is called once, with the part or an error. */
 export type AskPart = (from: number, hear: (part: ListPart | Failure) => void) => void;
 
 export class Gathering {

@@ -26,7 +26,7 @@ export function serveScripts(scripts: Interpreter, deps: Server, role: Role): vo
 
 const notFromScript = new Failure('ERR This Redis command is not allowed from script');
 
-/** For the commands without keys that Valkey allows in scripts. PUBLISH is only counted. */
+/** Answers the commands without keys that Valkey allows in scripts. PUBLISH only counts its receivers here. */
 function replyInScript(
   spec: CommandSpec,
   args: readonly Buffer[],
@@ -37,7 +37,7 @@ function replyInScript(
   if (spec.name === 'pubsub') return pubsubReply(args, deps.pubsub);
   if (deps.standalone !== undefined && (spec.name === 'cluster' || spec.name === 'asking')) return noCluster;
   if (spec.name === 'sentinel') return notFromScript;
-  // None of these commands looks at more of a session, and what one changes of it is dropped.
+  // These commands read no other field of a session, and their changes to it are discarded.
   const connection = { isForReads: false, database: 0 } as Session;
   if (spec.kind === 'cluster') return role.clusterReply({ connection }, spec, args);
   return sessionCommandOf(spec)?.(args, connection, deps) ?? keylessReply(spec, args, deps);

@@ -16,20 +16,20 @@ import type { OwnerStep } from './transactions/transaction.ts';
 export interface Answering {
   /** The client has said READONLY. */
   readonly readOnly: boolean;
-  /** In which its commands run. */
+  /** The database in which the client's commands run. */
   readonly database: number;
-  /** As whom. Undefined: it may do everything. */
+  /** The client's user; undefined if it may do everything. */
   readonly user?: User | undefined;
   /** `CLIENT NO-TOUCH` */
   readonly isNoTouch?: boolean;
-  /** That of its present command. */
+  /** The mark of the current command (`common/mark.ts`). */
   readonly mark?: Mark | undefined;
-  /** In which version of RESP its present command is answered. */
+  /** The version of RESP in which the current command is answered. */
   readonly protocol: Protocol;
   readonly open?: { isForMany: boolean };
   /** The number of the current command on this connection. */
   readonly nextAnswer: number;
-  /** Instead of a large reply to a read. True: the command is held back, and comes again. */
+  /** Called before a large reply to a read. Returns true if the command is held back instead, to run again later. */
   awaitsRoom?(bytes: number): boolean;
   reply(reply: Reply): void;
   defer(): Ticket;
@@ -50,32 +50,34 @@ export interface ColdClient {
 export interface LocalClient {
   command(spec: CommandSpec, args: readonly Buffer[]): void;
   transaction(step: OwnerStep): void;
-  /** Begins the wait of a blocking command. Returns what withdraws it. */
+  /** Begins the wait of a blocking command. Returns a function that withdraws it. */
   wait(command: Command, wait: Wait): () => void;
-  /** Takes a plain SET from the bytes in which it came. It asks `accept` first. Returns whether it did. */
+  /** Takes a plain SET straight from the input buffer, if `accept` agrees. Returns whether it did. */
   takeInPlace(input: Input, accept: (args: readonly Buffer[], size: number) => boolean): boolean;
 }
 
 /** Answers plain reads from the bytes in which they came. */
 export interface LocalReads {
   readonly lastCommand: string;
-  /** Returns how many it has answered. */
+  /** Returns the number of reads answered. */
   answer(input: Input, output: Output, protocol: Protocol): number;
 }
 
-/** The cluster has one partition. */
+/** The slave in the gateway's process, in a cluster with one partition. */
 export interface LocalSlave {
-  /** Whether it owns the partition and holds its leases. `isFollowerEnough`: or may read it as a follower. */
+  /**
+   * Whether the slave owns the partition and holds its leases or, with `isFollowerEnough`, may read it as a follower.
+   */
   serves(isFollowerEnough: boolean): boolean;
-  /** As in `RoleCommands`. */
+  /** Holds the client back and returns true if keys of this batch must first be read from disk. */
   awaitsDisk?(connection: ColdClient, requests: readonly Request[]): boolean;
   clientOf(connection: Answering): LocalClient;
   readsFor(figures: CommandFigures): LocalReads;
   /** Whether clients of the gateway want to hear which keys change. */
   listen(isWanted: boolean): void;
-  /** Hears them meanwhile. Set by the gateway. */
+  /** Receives the key changes while `listen` is on. Set by the gateway. */
   onChanges: (changes: readonly KeyChange[]) => void;
-  /** Ends these watches. Returns whether it had all of them. */
+  /** Ends these watches. Returns whether the slave had all of them. */
   unwatch(numbers: readonly number[]): boolean;
   atTurnEnd(then: () => void): void;
 }

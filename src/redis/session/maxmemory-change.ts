@@ -8,7 +8,10 @@ import type { DispatcherConnection } from './role.ts';
 import type { Queued } from './transactions/transaction.ts';
 import type { Settings } from './config/settings.ts';
 
-/** Returns false for any other command. The client's later commands wait until the change is in force at every server. */
+/**
+ * Sends a change of `maxmemory` or its policy to the leader; returns false for any other command. The client's later
+ * commands wait until the change is in force at every server.
+ */
 export function passOnMaxmemoryChange(
   connection: DispatcherConnection,
   { spec, args: [, word = EMPTY, ...words] }: Queued,

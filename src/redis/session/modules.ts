@@ -1,8 +1,8 @@
 /**
  * The modules of Redis whose commands are built in. Programs look for their names before they use those commands.
  *
- * They are also named while an upgrade of the cluster is unfinished. Programs ask once, when they connect, and would remember a
- * refusal, while a write that comes too early says what to do.
+ * The modules are listed even while an upgrade of the cluster is unfinished. Programs ask once, when they connect, and
+ * would remember a missing module. A write that comes too early gets an error that says what to do.
  */
 import { Pairs, type Reply } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -12,7 +12,7 @@ interface Module {
   readonly name: string;
   /** 20809 is 2.8.9. */
   readonly version: number;
-  /** That of its commands in `facts.ts`. */
+  /** The group of the module's commands in `facts.ts`. */
   readonly group: string;
 }
 
@@ -32,7 +32,7 @@ const modulesOf = ({ hasSearch = false }: Server): readonly Module[] =>
 export const moduleNameOf = ({ group }: Facts): string | undefined =>
   MODULES.find((module) => module.group === group)?.name;
 
-/** For `MODULE LIST` and `HELLO`. As in Redis, a module that is built in has an empty path. */
+/** The modules for `MODULE LIST` and `HELLO`. As in Redis, a built-in module has an empty path. */
 export const moduleListOf = (server: Server): Reply =>
   modulesOf(server).map(
     ({ name, version }) =>
@@ -44,7 +44,7 @@ export const moduleListOf = (server: Server): Reply =>
       ]),
   );
 
-/** For `INFO modules`. */
+/** The fields of `INFO modules`. */
 export const moduleFieldsOf = (server: Server): readonly (readonly [name: string, value: string])[] =>
   modulesOf(server).map(({ name, version }) => [
     'module',

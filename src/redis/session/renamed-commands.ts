@@ -12,7 +12,10 @@ import type { Client } from './role.ts';
 /** Clients look for this in a refusal, so it must not change. */
 export const HIDDEN_BY = 'is disabled, because rename-command hides';
 
-/** Subcommands of PIAZZA that do the work of commands of Redis. They are refused if all of those have lost their names. */
+/**
+ * Subcommands of PIAZZA, with the Redis commands whose work they do. Each is refused if all its equivalents are renamed
+ * or disabled.
+ */
 const EQUIVALENTS: Readonly<Record<string, readonly string[]>> = {
   in: ['select'],
   scan: ['scan'],
@@ -22,7 +25,10 @@ const EQUIVALENTS: Readonly<Record<string, readonly string[]>> = {
   apply: ['replicaof', 'slaveof'],
 };
 
-/** Statistics and the slow log get neither its name, which they would take for real, nor a password behind it. */
+/**
+ * Replaces a hidden command in statistics and the slow log. Its name would count as the real command, and its arguments
+ * may hold a password.
+ */
 const UNKNOWN = [Buffer.from('(unknown)')];
 
 /** The request with real names, or the error for it. */
@@ -35,7 +41,9 @@ export function realRequestOf(client: Client, request: Request, names: CommandNa
   return refusalOfEquivalent(real, names) ?? (real === args ? request : requestOf(real));
 }
 
-/** Only this process knows the password. */
+/**
+ * Whether this is the login of the server's own client, which ignores renames. Only this process knows its password.
+ */
 const isOwnLogin = (args: readonly Buffer[]): boolean =>
   args.length === 3 && isWord(args[0] ?? EMPTY, 'auth') && isWord(args[1] ?? EMPTY, SERVER.name);
 

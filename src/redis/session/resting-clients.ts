@@ -15,7 +15,10 @@ import { type Rest, takeInTurn } from '../scripting/rest.ts';
 import { isScript } from '../scripting/script-words.ts';
 import type { Pausable } from './client/client-pause.ts';
 
-/** So many clients go on after a rest. The number doubles while they cause no other, so that quick scripts are soon through. */
+/**
+ * How many clients are released after a rest. The number doubles while they cause no new rest, so that quick scripts
+ * drain fast.
+ */
 export const PORTION = 32;
 
 export class RestingClients {
@@ -23,7 +26,7 @@ export class RestingClients {
   readonly #clock: Pick<Clock, 'after'>;
   readonly #waiting = new Set<Pausable>();
   readonly #backlog = new Set<Pausable>();
-  /** Those that were let go last. They do not queue behind the backlog again. */
+  /** The clients that were released last. They do not queue behind the backlog again. */
   #due = new Set<Pausable>();
   #portion = PORTION;
   #isTimerSet = false;
@@ -45,7 +48,7 @@ export class RestingClients {
     return true;
   }
 
-  /** For a client that has closed its connection. */
+  /** Forgets a client that has closed its connection. */
   forget(client: Pausable): void {
     this.#waiting.delete(client);
     this.#backlog.delete(client);
@@ -65,7 +68,7 @@ export class RestingClients {
     const hasRested = this.#waiting.size > 0 || this.#rest.leftMs > 0;
     this.#portion = hasRested ? PORTION : Math.min(2 * this.#portion, this.#backlog.size);
     this.#due = new Set(takeInTurn(this.#waiting));
-    // One at least, or those who wait again and again would keep the backlog from moving.
+    // Release at least one from the backlog, or clients that wait repeatedly would starve it.
     const end = Math.max(this.#portion, this.#due.size + 1);
     for (const client of this.#backlog) {
       if (this.#due.size >= end) break;

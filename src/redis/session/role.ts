@@ -25,13 +25,13 @@ import type { DatasetState } from './dataset-state.ts';
 export interface DispatcherConnection extends Spectator, BlockingClient, LinkConnection, StoppingClient {
   /** Whether the next command may be handled now: the connection has not ended and is not held back. */
   readonly isOpen: boolean;
-  /** So many bytes are kept here for the client until further notice. Clients for which too much is kept are cut off. */
+  /** The bytes kept for the client between its commands. A client for which too much is kept is cut off. */
   keptBytes: number;
   /** Set while the commands of a transaction run one by one. */
   diversion?: Diversion | undefined;
-  /** As in `Answering`. */
+  /** Called before a large reply to a read. Returns true if the command is held back instead, to run again later. */
   awaitsRoom?(bytes: number): boolean;
-  /** Where its commands are counted when they are answered. */
+  /** Where the client's commands are counted when they are answered. */
   figures?: CommandFigures | undefined;
   /** Called for a command that is refused before it gets here, because it is too large. */
   onOversized?: (() => void) | undefined;
@@ -42,9 +42,12 @@ export interface Client {
   readonly transaction: Transaction;
   /** Whether the client is another server of the cluster. Such a client is never paused, listed or killed. */
   isServer: boolean;
-  /** A server has opened the connection for a visitor of its HTTP port, to whom its authority does not extend. */
+  /**
+   * Set if a server opened the connection for a visitor of its HTTP port. The visitor does not get the server's
+   * authority.
+   */
   isVisitor?: boolean;
-  /** Set if it is a link of the mesh, which brings no commands. */
+  /** Set if the connection is a link of the pub/sub mesh, which carries frames instead of commands. */
   link?: AcceptedLink | undefined;
 }
 
@@ -78,7 +81,7 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   databases(): number | undefined;
   /** How many partitions the cluster has; undefined if that is not known yet. */
   partitions?(): number | undefined;
-  /** Undefined, or left out, where it is a node of a cluster. */
+  /** The master and replicas, if this server acts as a standalone Redis. Undefined or absent at a cluster node. */
   standalone?(): Standalone | undefined;
   /** Holds the client back and returns true if keys of this batch must first come from the disk. */
   awaitsDisk?(client: C, requests: readonly Request[]): boolean;
@@ -92,7 +95,7 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   mustWait?(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean;
   /** An error if this client may not send this command here. */
   refusalOf?(client: C, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined;
-  /** Whether all servers take values of more than 16 MiB. Left out: yes. */
+  /** Whether all servers take values of more than 16 MiB. Defaults to true. */
   takesLargeValues?(): boolean;
   /** An error if commands on this slot cannot be queued for a transaction here. */
   refusalToQueue?(slot: Slot): Failure | undefined;
@@ -117,7 +120,7 @@ export interface DispatcherOptions extends Pick<Stoppable, 'shutDown' | 'saving'
   /** Shared by all dispatchers of the process. */
   readonly configuration: Settings;
   readonly clock: Clock;
-  /** Left out: those of a server. */
+  /** The limits of waves (`common/wave.ts`). Defaults to those that real servers use. */
   readonly waveLimits?: WaveLimits | undefined;
   /** Shared by all dispatchers of the process. */
   readonly accounts: Accounts;
@@ -125,7 +128,7 @@ export interface DispatcherOptions extends Pick<Stoppable, 'shutDown' | 'saving'
   readonly dataset: DatasetState;
   /** Shared by all dispatchers of the process. */
   readonly scripts: Interpreter;
-  /** Shared by all dispatchers of the process. Left out: there are no other servers. */
+  /** Shared by all dispatchers of the process. Absent if there are no other servers. */
   readonly pubsub?: PubSub | undefined;
   /** Whether other machines have clients of the same Redis (`client/other-clients.ts`). */
   readonly isOneOfSeveral?: boolean | undefined;

@@ -11,19 +11,19 @@ import type { Ticket } from '../protocol/answer-queue.ts';
 import type { Pausable } from './client/client-pause.ts';
 import type { InfoField } from './info/info.ts';
 
-/** What SHUTDOWN says about a last dump. Undefined: the `save` lines decide. */
+/** Whether SHUTDOWN asks for a last dump. If undefined, the `save` setting decides. */
 export type LastDump = 'save' | 'nosave' | undefined;
 
 export interface Saving {
   /** In seconds since 1970. */
   readonly lastSave: number;
-  /** For INFO persistence. */
+  /** The fields for `INFO persistence`. */
   readonly info: readonly InfoField[];
   save(then: (reply: Reply) => void): void;
   saveInBackground(): Reply;
   cancel(): Reply;
   rewrite(): Reply;
-  /** `then` hears whether all that was wanted is written. */
+  /** Writes the last dump, if one is wanted, and tells `then` whether everything wanted was written. */
   beforeShutdown(lastDump: LastDump, then: (isDone: boolean) => void): void;
 }
 
@@ -35,7 +35,7 @@ type DumpCommand = (
   deps: { readonly saving?: Saving | undefined },
 ) => Reply;
 
-/** How often a client's earlier commands are looked at. They are answered within `--request-timeout`. */
+/** How often to check whether a client's earlier commands are answered. That takes at most `--request-timeout`. */
 const LOOK_MS = 10;
 
 const notHere = (name: string): Failure =>
@@ -54,7 +54,10 @@ const SCHEDULED: ReadonlyMap<string, Simple> = new Map([
   ],
 ]);
 
-/** Within a transaction, Redis says of a dump that it is scheduled. It begins behind the transaction here, too. */
+/**
+ * In a transaction, Redis replies that a dump is "scheduled" instead of "started". Here, too, it begins after the
+ * transaction.
+ */
 export const asQueued = (name: string, reply: Reply): Reply =>
   asksForDump(name) && reply instanceof Simple ? (SCHEDULED.get(reply.text) ?? reply) : reply;
 
@@ -66,7 +69,7 @@ export function awaitsAnswers(client: Asker, clock: Clock): boolean {
   return true;
 }
 
-/** Other clients go on meanwhile. */
+/** SAVE. It blocks only its own client. */
 export function save(
   client: Asker & { reply(reply: Reply): void; defer(): Ticket },
   saving: Saving | undefined,

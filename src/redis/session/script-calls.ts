@@ -1,7 +1,8 @@
 /**
  * What a server notes of the commands that scripts call: they count in INFO, and appear in SLOWLOG, ACL LOG and MONITOR.
  *
- * That is done where the script runs. Its client is known there if it is one of this process, and is not in a transaction.
+ * Commands are recorded where the script runs. The script's client is known there only if it is connected to this
+ * process, and is not in a transaction.
  */
 import { Failure, type Reply } from '../../common/reply.ts';
 import { addAll } from '../../common/util/add-to.ts';
@@ -20,7 +21,7 @@ import { bytesIn, FROM_SCRIPT, monitorLines, SHOWN_BYTES_MAX } from './info/moni
 const TIMED_FIRST = 64;
 const TIMED_EVERY = 16;
 
-/** With a lower threshold of the slow log, all are. */
+/** If the slow log's threshold is below this, every call is timed. */
 const ALL_TIMED_MS = 1;
 
 /** What a line takes besides the words of its command, roughly. */
@@ -37,7 +38,9 @@ interface ScriptCallsDeps {
 
 export class ScriptCalls {
   readonly #deps: ScriptCallsDeps;
-  /** By the word that has the number of keys. It stays the same buffer on its way through this process. */
+  /**
+   * The client of each script, keyed by the `numkeys` argument, which stays the same Buffer object within this process.
+   */
   readonly #clients = new WeakMap<Buffer, Session>();
 
   constructor(deps: ScriptCallsDeps) {
@@ -49,7 +52,7 @@ export class ScriptCalls {
     if (word !== undefined) this.#clients.set(word, client);
   }
 
-  /** `mayBeginAnew`: it may be broken off to run elsewhere. Then nothing of it counts. */
+  /** `mayBeginAnew`: the run may be aborted and restarted elsewhere, and then nothing of it is recorded. */
   observerOf(args: readonly Buffer[], user: User | undefined, mayBeginAnew: boolean): RunObserver {
     const client = this.#clients.get(args[2] ?? EMPTY);
     return new Run(this.#deps, { args, user, client }, mayBeginAnew);
@@ -68,9 +71,9 @@ const passesOn = (reply: Reply, error: Failure | undefined): boolean =>
 class Run implements RunObserver {
   readonly #deps: ScriptCallsDeps;
   readonly #script: Script;
-  /** What is noted only if it comes to its end here. */
+  /** The records to make only if the run finishes here. */
   readonly #postponed: (() => void)[] | undefined;
-  /** Undefined: nobody monitors. */
+  /** The lines for MONITOR; undefined if nobody monitors. */
   readonly #lines: string[] | undefined;
   #shownBytes = 0;
   /** The last error of a command, which is not counted yet. If the script passes it on, it counts as the script's reply. */
@@ -83,7 +86,7 @@ class Run implements RunObserver {
     this.#lines = deps.monitors.areAny ? [] : undefined;
   }
 
-  /** For how many calls the time of this one stands. 0: it is not timed. */
+  /** How many calls the time of this sampled call represents; 0 if it is not timed. */
   #weightOf({ spec, args }: Call): number {
     const { figures, settings } = this.#deps.server;
     const calls = figures.callsAt(spec.subcommands === undefined ? spec.index : placeOf(args));
@@ -127,7 +130,7 @@ class Run implements RunObserver {
     else this.#postponed.push(note);
   }
 
-  /** The script has gone on after its last error, so it has caught that. */
+  /** Counts the previous error as caught, since the script went on after it, and remembers the next one. */
   #replaceError(next: Failure | undefined): void {
     if (this.#lastError !== undefined) this.#deps.server.figures.addCaughtError(this.#lastError);
     this.#lastError = next;

@@ -94,7 +94,7 @@ export function auth(args: readonly Buffer[], session: Session, deps: Entrance):
   return logIn([args[0], name, password], session, deps) ?? OK;
 }
 
-/** Returns an error if the name or the password is wrong. They follow the name of the command. */
+/** Logs in with `[command, name, password]`. Returns an error if that is refused. */
 function logIn(
   [word, name = EMPTY, password = EMPTY]: readonly (Buffer | undefined)[],
   session: Session,
@@ -168,7 +168,7 @@ function helloOptionsOf(args: readonly Buffer[]): HelloOptions | Failure {
   return parser.finish({ name, login });
 }
 
-/** Valkey leaves it out if there is none. */
+/** The zone field of HELLO. As in Valkey, it is omitted if there is no zone. */
 const zoneField = ({ zone }: SessionDeps['settings']): readonly (readonly [string, Buffer])[] =>
   zone === '' ? [] : [['availability_zone', Buffer.from(zone)]];
 

@@ -25,17 +25,17 @@ import type { BlockedClients } from '../blocking/blocked-clients.ts';
 /** The connection of a client, as far as commands can see and change it. */
 export interface Session extends TrackingClient, AclClient {
   readonly id: number;
-  /** The version of RESP for its replies. */
+  /** The version of RESP for the client's replies. */
   protocol: 2 | 3;
-  /** The database in which its commands run. */
+  /** The selected database. */
   database: number;
-  /** Empty if it has no name. */
+  /** Empty if the client has no name. */
   name: string;
   libName: string;
   libVersion: string;
-  /** By the same clock as `SessionDeps.nowMs`. */
+  /** When the client connected, by the clock of `SessionDeps.nowMs`. */
   readonly openedAtMs: number;
-  /** When its last command was handled, or when it connected if there was none. */
+  /** When the client's last command was handled, or when it connected if there was none. */
   readonly lastActiveAtMs: number;
   /** Bytes of commands that are not handled yet, and what the dispatcher keeps for the client. */
   readonly inputBytes: number;
@@ -44,9 +44,9 @@ export interface Session extends TrackingClient, AclClient {
   /** The name in the registry; empty before the first command. */
   lastCommand: string;
   commandCount: number;
-  /** How many of its commands have no answer yet. */
+  /** How many of the client's commands have no answer yet. */
   readonly pending: number;
-  /** The bytes from it and to it. */
+  /** The bytes read from the client and written to it. */
   readonly traffic: Traffic;
   /** The client connected to a port for reads: it is READONLY from the start, and writes are refused. */
   readonly isForReads: boolean;
@@ -55,36 +55,36 @@ export interface Session extends TrackingClient, AclClient {
   /** `CLIENT NO-EVICT` and `CLIENT NO-TOUCH` */
   isNoEvict: boolean;
   isNoTouch: boolean;
-  /** It has sent `CLIENT CAPA redirect`, and it has sent READONLY itself. */
+  /** Whether the client has sent `CLIENT CAPA redirect`, and whether it has sent READONLY explicitly. */
   takesRedirects?: boolean;
   hasSaidReadOnly?: boolean;
   /** The number of channels and patterns to which the client has subscribed. */
   subscriptions: number;
   /** How many of the next replies are not to be sent (CLIENT REPLY). */
   muted: number;
-  /** It takes no more commands, and ends when its answers have left. */
+  /** Whether the connection takes no more commands, and will end once its answers are sent. */
   readonly isClosing: boolean;
   /** Closes the connection after all answers so far have been sent. */
   closeAfterReplies(): void;
-  /** The same, after the answer to the current command. */
+  /** Closes the connection after the answer to the current command has been sent. */
   closeAfterThis(): void;
 }
 
 /** What the dispatcher knows of a client. */
 export interface Standing {
-  /** To how many channels, patterns and shard channels it has subscribed. */
+  /** The numbers of channels, patterns and shard channels to which the client has subscribed. */
   readonly channels: number;
   readonly patterns: number;
   readonly shardChannels: number;
-  /** How many commands are queued. Undefined: it is in no transaction. */
+  /** How many commands are queued; undefined outside a transaction. */
   readonly queued: number | undefined;
-  /** How many bytes these take, and how many are kept for the client in all. */
+  /** The size of the queued commands, and of everything kept for the client. */
   readonly queuedBytes: number;
   readonly keptBytes: number;
-  /** How many keys it watches. */
+  /** How many keys the client watches. */
   readonly watched: number;
   readonly isMonitor: boolean;
-  /** Whether it waits for an element, such as with BLPOP, or for the end of a pause. */
+  /** Whether the client waits for an element, such as with BLPOP, or for the end of a pause. */
   readonly isWaiting: boolean;
   /** The flags of Redis for CLIENT TRACKING: `t`, `R` and `B`. */
   readonly tracking: string;
@@ -103,7 +103,7 @@ export interface SessionDeps {
   readonly hasSearch?: boolean;
   /** Undefined before the server has joined. */
   readonly clusterId?: string | undefined;
-  /** Undefined: it is a node of a cluster. */
+  /** Set if the server acts as a standalone Redis; undefined at a cluster node. */
   readonly standalone: Standalone | undefined;
   /** The sections of INFO, in order, as this process sees them. They are only computed when a client asks. */
   info(): readonly InfoSection[];
@@ -111,10 +111,10 @@ export interface SessionDeps {
   readonly otherReports?: OtherReports | undefined;
   /** All client connections of this process. */
   sessions(): Iterable<Session>;
-  /** The one of them with this id. */
+  /** The client connection with this id. */
   sessionOf(id: number): Session | undefined;
   standingOf(session: Session): Standing;
-  /** Undefined if this port is none. */
+  /** Undefined if this port does not act as a Sentinel. */
   readonly sentinel: Sentinel | undefined;
   /** Left out where no dumps are written. */
   readonly saving?: Saving | undefined;
@@ -130,7 +130,7 @@ export interface SessionDeps {
   readonly libraries: Libraries;
 }
 
-/** What a log-in needs of it. */
+/** The part of `SessionDeps` that a login needs. */
 export type Entrance = Pick<SessionDeps, 'accounts' | 'nowMs' | 'standingOf'>;
 
 /** `args` begins with the command's name and has passed `checkCommand`. */

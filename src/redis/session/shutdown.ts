@@ -1,6 +1,6 @@
 /**
- * SHUTDOWN, which stops `piazza-server` as SIGTERM does. But it waits for the last dump however long that takes, and without FORCE
- * the server goes on if it fails. NOW makes no difference.
+ * SHUTDOWN, which stops `piazza-server` as SIGTERM does. But it waits for the last dump however long that takes, and
+ * without FORCE the server keeps running if the dump fails. NOW makes no difference.
  *
  * Invariant: the server begins to stop only when the client's earlier commands are answered, and none of its later ones is run.
  */
@@ -12,7 +12,7 @@ import { awaitsAnswers, type Saving } from './saving.ts';
 import type { Session } from './session.ts';
 
 export interface StoppingClient extends Pausable, Pick<Session, 'user' | 'remoteAddress'> {
-  /** How many of its commands have no answer yet. */
+  /** How many of the client's commands have no answer yet. */
   readonly pending: number;
   reply(reply: Reply): void;
 }

@@ -1,5 +1,5 @@
 /**
- * What a server says of itself that stands for one Redis. Many clients choose their mode by it.
+ * How a server describes itself when it acts as a standalone Redis. Many clients choose their mode by that.
  *
  * Every main port is the master, since it takes every command. A port for reads is a replica of the owner's machine.
  */
@@ -62,7 +62,7 @@ export function standaloneInfo(
   const changed = ([name, value]: InfoField): InfoField => {
     if (name === 'redis_mode' || name === 'server_mode') return [name, 'standalone'];
     if (name === 'cluster_enabled') return [name, 0];
-    // Clients tell servers apart by it.
+    // Clients tell servers apart by `run_id`, so the port for reads needs its own.
     return name === 'run_id' && isForReads ? [name, `${value}`.split('').reverse().join('')] : [name, value];
   };
   return sections.map(([title, fields]) => [

@@ -43,7 +43,7 @@ export class UnknownCommands<C extends Client> {
     this.#deps = deps;
   }
 
-  /** `failure`: the reply if it is not PIAZZA either. */
+  /** `failure` is the reply if the command is not PIAZZA. */
   take(client: C, args: readonly Buffer[], failure: Failure): void {
     const { connection } = client;
     const [name, word] = args;

@@ -58,7 +58,7 @@ const others: Readonly<Record<string, AboutOthers>> = {
   unblock,
 };
 
-/** Runs one of them for such a client. Undefined if it is none. */
+/** Runs a subcommand in `others` for a client of another machine. Returns undefined for any other subcommand. */
 export function aboutOthers(args: readonly Buffer[], deps: SessionDeps): Reply {
   const name = textOf(args[1]).toLowerCase();
   return Object.hasOwn(others, name) ? others[name]?.(args, undefined, deps) : undefined;
@@ -69,7 +69,7 @@ const subcommands: Readonly<Record<string, SessionCommand>> = {
   ...others,
   'no-evict': onOrOff('isNoEvict'),
   'no-touch': onOrOff('isNoTouch'),
-  // The only one is `redirect`, for replicas that send their clients to the master.
+  // The only capability is `redirect`, which lets a replica send the client to the master.
   capa: (args, session) => {
     if (args.slice(2).some((word) => isWord(word, 'redirect'))) session.takesRedirects = true;
     return OK;

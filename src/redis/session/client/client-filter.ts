@@ -12,7 +12,7 @@ import { clientTypeOf } from './client-type.ts';
 export type Test = (session: Session) => boolean;
 
 export interface Asking {
-  /** Undefined: the client that asks is connected to another machine. */
+  /** The asking client; undefined if it is connected to another machine. */
   readonly self: Session | undefined;
   readonly deps: SessionDeps;
 }
@@ -20,7 +20,7 @@ export interface Asking {
 /** `isNot`: the filter has `NOT-` before its name, which errors repeat. */
 type Filter = (value: Buffer, asking: Asking, isNot: boolean) => Test | Failure;
 
-/** Those of Valkey. No client has some of them here. */
+/** The client flags of Valkey. Some never occur here. */
 const FLAGS = /^[OSMPxbtRBdcuAUreTIiEN]*$/;
 
 const badId = new Failure('ERR client-id should be greater than 0');
@@ -122,7 +122,7 @@ function testOf(name: string, [value]: readonly Buffer[], asking: Asking, isNot:
 
 /** Adds these ids to `ids`, which has those of the same filter so far. */
 function idTestOf(values: readonly Buffer[], ids: Set<number>): Test | Failure {
-  // An ID without any must not select every client.
+  // An ID filter without ids must not select every client.
   if (values.length === 0) return syntaxError;
   for (const value of values) {
     noteProgress();
@@ -133,7 +133,7 @@ function idTestOf(values: readonly Buffer[], ids: Set<number>): Test | Failure {
   return ({ id }) => ids.has(id);
 }
 
-/** Up to the first word that is none. */
+/** The arguments from `from` up to the first that is not an integer. */
 function numbersFrom(words: readonly Buffer[], from: number): readonly Buffer[] {
   let end = from;
   while (integerOf(words[end] ?? EMPTY) !== undefined) end += 1;

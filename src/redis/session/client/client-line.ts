@@ -8,7 +8,7 @@
 import { textOf } from '../../commands/errors.ts';
 import type { Session, Standing } from '../session.ts';
 
-/** `command`: one that is refused, and so has not become the client's last. */
+/** `command` names a refused command, which was not recorded as the client's last. */
 export function describe(
   session: Session,
   standing: Standing,
@@ -17,7 +17,7 @@ export function describe(
 ): string {
   const { channels, patterns, shardChannels, queued, queuedBytes, redirect } = standing;
   const { outputBytes } = session;
-  // These include what is kept, but only since the last commands were handed over.
+  // `inputBytes` includes the kept bytes, but is updated only after a batch, so the difference can be negative.
   const inputBytes = Math.max(0, session.inputBytes - standing.keptBytes);
   const fields: readonly (readonly [string, string | number])[] = [
     ['id', session.id],
@@ -60,7 +60,10 @@ export function describe(
   return fields.map(([field, value]) => `${field}=${value}`).join(' ');
 }
 
-/** For a client of which only the user and the command are known. It has the numbers that libraries need. */
+/**
+ * The line for a client of which only the user and the command are known. It has the numeric fields that libraries
+ * need.
+ */
 export const describeUnknown = (user: string, [command]: readonly Buffer[]): string =>
   'id=0 addr=?:0 laddr=?:0 fd=-1 name= age=0 idle=0 flags=N db=0 sub=0 psub=0 ssub=0 multi=-1 qbuf=0 qbuf-free=0 ' +
   `argv-mem=0 multi-mem=0 obl=0 oll=0 omem=0 tot-mem=0 events=r cmd=${textOf(command).toLowerCase()} user=${user}`;
@@ -87,6 +90,6 @@ export function flagsOf(
   return flags === '' ? 'N' : flags;
 }
 
-/** As events name a client. The dashboard gives its connection the name of the browser's address. */
+/** Names a client in events. The dashboard names its connection after the browser's address. */
 export const clientNameOf = ({ user, remoteAddress, name }: Session): string =>
   `${user?.name ?? 'nobody'} at ${remoteAddress}${name === '' ? '' : ` (${name})`}`;

@@ -18,8 +18,8 @@ import { isScript } from '../../scripting/script-words.ts';
 /** A connection that can be held back. */
 export interface Pausable {
   /**
-   * The current command and all after it are handed over again after `letGo`. `dismiss` is given if the last command waits
-   * for what others bring. It is called when the client hangs up or is closed meanwhile.
+   * Holds back the current command and all later ones until `letGo`. A blocking command passes `dismiss`, which is
+   * called if the client hangs up or is closed meanwhile.
    */
   holdBack(dismiss?: (hasHungUp: boolean) => void): void;
   letGo(): void;
@@ -40,7 +40,7 @@ interface Command {
 /** The longest pause, so that a typing error does not block clients for years. */
 const PAUSE_MS_MAX = 24 * 3_600_000;
 
-/** Redis may pass these on to its replicas, although they are no writes. */
+/** Commands that are not writes, but that Redis may propagate to its replicas. */
 const MAY_REPLICATE: readonly string[] = ['publish', 'spublish', 'pfcount'];
 
 export class ClientPause {
@@ -90,7 +90,7 @@ export class ClientPause {
     return true;
   }
 
-  /** The same for the command that `PIAZZA ONCE` or the like carries. */
+  /** Like `holds`, for the command inside `PIAZZA ONCE` or a similar wrapper. */
   holdsCarried(client: Pausable, args: readonly Buffer[]): boolean {
     if (this.#until === 0) return false;
     const carried = commandIn(args);
@@ -98,7 +98,10 @@ export class ClientPause {
     return !(checked instanceof Failure) && this.holds(client, checked.spec, carried, []);
   }
 
-  /** Whether others may see its effect. The words of a queued command are costly, so only those of scripts are looked at. */
+  /**
+   * Whether other clients may see the command's effect. Decoding a queued command's arguments is costly, so that is
+   * done only for scripts.
+   */
   #mayChange(command: Command): boolean {
     const { kind, flags, name } = command.spec;
     if (kind === 'write') return !(isScript(command.spec) && hasNoWrites(command.args, this.#scripts));
@@ -140,7 +143,7 @@ export class ClientPause {
     return OK;
   }
 
-  /** For a client that has closed its connection. */
+  /** Forgets a client that has closed its connection. */
   forget(client: Pausable): void {
     this.#waiting.delete(client);
   }

@@ -9,10 +9,13 @@ import { isWord } from '../../commands/parse/word.ts';
 import type { Outcome, Question } from '../../pubsub/machines.ts';
 import { noSuchClient } from './client-kill.ts';
 
-/** Longer than it takes to declare a machine dead. */
+/** How long a change waits for the other machines: longer than it takes to declare one dead. */
 export const CHANGE_WAIT_MS = 5_000;
 
-/** Dashboards poll, and a list without one machine is of more use to them than an error. */
+/**
+ * How long a listing waits for the other machines. Dashboards poll, and prefer a list that lacks one machine to an
+ * error.
+ */
 export const LIST_WAIT_MS = 2_000;
 
 export interface Spread extends Pick<Question, 'waitMs' | 'isConclusive'> {
@@ -41,7 +44,7 @@ const isOk = (answer: Reply): boolean => answer instanceof Simple;
 
 const idOf = (line: string): number => Number.parseInt(line.slice('id='.length), 10);
 
-/** In the order of the ids, which is that of the connections. */
+/** Merges the machines' client lists in order of id, which is the order of connection. */
 function listOf(own: Reply, { answers }: Outcome): Reply {
   const lists = [own, ...answers].filter((answer) => Buffer.isBuffer(answer));
   const lines = lists.flatMap((list) => list.toString('latin1').split('\n').slice(0, -1));
@@ -59,7 +62,10 @@ const byAddress: Spread = {
   merged: ifAllAnswered((answers) => (answers.some(isOk) ? OK : noSuchClient)),
 };
 
-/** For CONFIG REWRITE. Each machine is told of the rewrite first, and answers with the error if it could not write its file. */
+/**
+ * How CONFIG REWRITE is spread. Each machine is told of the rewrite first, and answers with an error if it could not
+ * write its file.
+ */
 export const rewritten: Spread = everywhere;
 
 /** Undefined for a subcommand that concerns no other machine. */

@@ -23,14 +23,14 @@ export function refuse({ connection, transaction }: Client, failure: Failure): v
   connection.reply(failure);
 }
 
-/** The same for a command that is known. An EXEC that is refused ends its transaction, since its client takes that for granted. */
+/** Like `refuse`, for a known command. A refused EXEC also discards its transaction, as clients expect. */
 export function refuseCommand(client: Client, { name }: CommandSpec, failure: Failure): void {
   if (name !== 'exec') return refuse(client, failure);
   client.transaction.discard();
   client.connection.reply(abortedBy(failure));
 }
 
-/** Whether nothing of its own keeps its reads from the fast path. */
+/** Whether the connection's own state allows its reads to take the fast path. */
 export const isPlain = ({ subscriptions, database, user, isNoTouch }: DispatcherConnection): boolean =>
   !isNoTouch && subscriptions === 0 && database === 0 && user?.mayDoAll === true;
 

@@ -23,16 +23,19 @@ import type { Client } from '../role.ts';
 import type { Queued } from '../transactions/transaction.ts';
 import type { Monitors } from './monitors.ts';
 
-/** Later lines wait no longer for a script or a transaction. Its lines are shown when they are known. */
+/**
+ * How long later lines wait for a script or transaction. After that, its lines are shown out of order once they are
+ * known.
+ */
 const PATIENCE_MS = 2_000;
 
-/** These run at once, also between MULTI and EXEC. */
+/** The commands that run at once, even between MULTI and EXEC. */
 const NEVER_QUEUED: readonly string[] = ['multi', 'exec', 'discard', 'watch', 'quit', 'reset'];
 
 /** A place in the order of lines. */
 interface Place {
   readonly nowMs: number;
-  /** Undefined until they are known. */
+  /** Undefined until the lines are known. */
   lines: readonly string[] | undefined;
   isOverdue: boolean;
 }
@@ -54,14 +57,14 @@ export class MonitorFeed {
   readonly #deps: FeedDeps;
   readonly #places = new Deque<Place>();
   #waitingBytes = 0;
-  /** By the first word of the command, which is the same buffer when it is answered. */
+  /** Keyed by the command's first argument, which is the same Buffer object when the command is answered. */
   readonly #awaited = new Map<Buffer, Awaited>();
 
   constructor(deps: FeedDeps) {
     this.#deps = deps;
   }
 
-  /** For each command that is let through. */
+  /** Called for each command that is allowed to run. */
   notice(client: Client, spec: CommandSpec, args: readonly Buffer[]): void {
     if (this.#deps.monitors.areAny) this.#add(client, { spec, args });
   }
@@ -94,7 +97,7 @@ export class MonitorFeed {
     );
   }
 
-  /** What a client had sent before it left may run all the same. */
+  /** Shows the pending commands of a client that has disconnected, since they may still run. */
   closed(client: object): void {
     for (const [word, awaited] of this.#awaited) if (awaited.client === client) this.#onAnswer(word, true);
   }
@@ -162,14 +165,14 @@ export class MonitorFeed {
       const { lines = [], nowMs } = place;
       this.#places.shift();
       this.#waitingBytes -= bytesIn(lines);
-      // Its timer keeps it in memory for a while.
+      // Release the lines, since the timer keeps `place` alive for a while.
       place.lines &&= [];
       this.#deps.monitors.show(lines, nowMs);
     }
   }
 }
 
-/** By the answer to EXEC. If nobody knows, it may have. */
+/** Whether the reply to EXEC says that the transaction has run. An uncertain outcome counts as yes. */
 function hasRun(reply: Reply, raw: Buffer | undefined): boolean {
   if (raw !== undefined) return /^(\*\d|-UNCERTAIN )/.test(raw.toString('latin1', 0, 16));
   return reply instanceof Failure ? isUncertain(reply) : isList(reply);

@@ -14,7 +14,9 @@ import type { PubSub } from '../../pubsub/pubsub.ts';
 import type { Session } from '../session.ts';
 import { ScriptTraces, traceNameOf } from './script-traces.ts';
 
-/** The machine that has just run a script answers at once, unless the next one takes long. */
+/**
+ * How long to wait for a script's trace. The machine that ran it answers at once, unless its next script takes long.
+ */
 const TRACE_WAIT_MS = 10_000;
 
 export class Monitors {
@@ -22,7 +24,7 @@ export class Monitors {
   isShared = false;
   readonly #pubsub: PubSub;
   readonly #own = new Set<Session>();
-  /** The other machines that have some. */
+  /** The other machines that have monitors. */
   readonly #machines = new Set<string>();
   readonly #traces = new ScriptTraces();
 
@@ -64,12 +66,12 @@ export class Monitors {
       else machines.tell(machine, { ...itemOf('seen'), value: bytes });
   }
 
-  /** A script has run at this machine, and has called the commands of these lines. */
+  /** Stores the MONITOR lines of the commands that a script has called at this machine. */
   keepTrace(args: readonly Buffer[], lines: readonly string[], nowMs: number): void {
     if (!this.#traces.keep(traceNameOf(args), lines, nowMs)) this.skip();
   }
 
-  /** `then` gets no lines if that script has not run, or its machine has died since. */
+  /** Fetches a script's trace. `then` gets no lines if the script has not run, or its machine has died since. */
   fetchTrace(args: readonly Buffer[], then: (lines: readonly string[]) => void): void {
     const name = traceNameOf(args);
     const own = this.#traces.take(name);
@@ -80,7 +82,7 @@ export class Monitors {
     );
   }
 
-  /** The answer to another machine that fetches one. */
+  /** Answers another machine's request for a trace. */
   traceNamed(name: string): Reply {
     return this.#traces.take(name)?.map((line) => Buffer.from(line)) ?? 0;
   }
@@ -102,7 +104,7 @@ export class Monitors {
     if (this.isShared) this.#pubsub.mesh.share(this.item);
   }
 
-  /** Something is too long to be shown. No monitor misses a command without noticing. */
+  /** Disconnects all monitors when something is too long to show, so that none misses a command without noticing. */
   skip(): void {
     this.#cutOff();
     for (const machine of this.#machines) this.#cutOffAt(machine);

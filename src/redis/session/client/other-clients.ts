@@ -27,12 +27,15 @@ import {
 } from './client-questions.ts';
 import { type OwnClientsDeps, OwnClients, wordsOf } from './own-clients.ts';
 
-/** Each costs a question to every machine, and all answers are kept until the transaction has run. More abort it. */
+/**
+ * The maximum number of cross-machine CLIENT commands in a transaction; more abort it. Each queries every machine, and
+ * all answers are kept until the transaction has run.
+ */
 const IN_TRANSACTION_MAX = 64;
 
 const NOBODY: Outcome = { answers: [], silent: [] };
 
-/** The words of a queued command are costly, so only those of CLIENT are looked at. */
+/** Decoding a queued command's arguments is costly, so that is done only for CLIENT. */
 const spreadIn = (command: Queued): Spread | undefined =>
   command.spec.name === 'client' ? spreadOf(command.args) : undefined;
 
@@ -47,9 +50,9 @@ export class OtherClients {
   readonly own: OwnClients;
   readonly #machines: Machines;
   readonly #dispatcher: OwnClientsDeps;
-  /** Clients whose next command has what it had to know, with the error if that could not be learned. */
+  /** Clients for whose next command the other machines have already been asked, with the error if that failed. */
   readonly #prepared = new WeakMap<DispatcherConnection, Failure | undefined>();
-  /** What the others have said before the transaction of this command. */
+  /** The other machines' answers for a queued command, fetched before its transaction runs. */
   readonly #foreseen = new WeakMap<Queued, Outcome>();
 
   constructor(dispatcher: OwnClientsDeps) {
@@ -58,7 +61,7 @@ export class OtherClients {
     this.own = new OwnClients(dispatcher);
   }
 
-  /** Holds the client back, or refuses the command, and returns true if the others must be asked first. */
+  /** Returns true if the other machines must be asked first. The client is then held back, or its command refused. */
   holds(client: Client, command: Queued): boolean {
     const { connection, transaction } = client;
     const { name } = command.spec;
@@ -69,7 +72,7 @@ export class OtherClients {
     return name === 'exec' ? this.#foresee(client) : this.#findTarget(connection, command);
   }
 
-  /** Answers the command and returns true if it concerns the others. `here` runs it at this machine. */
+  /** Answers the command and returns true if it concerns the other machines. `here` runs it at this machine. */
   takes(connection: DispatcherConnection, command: Queued, here: () => Reply): boolean {
     const needed = reportNeededBy(command);
     if (needed !== undefined) {
@@ -91,7 +94,7 @@ export class OtherClients {
     return true;
   }
 
-  /** After CONFIG REWRITE has written this machine's file. */
+  /** Waits for the other machines to rewrite their files, after CONFIG REWRITE has written this machine's. */
   awaitRewrite(answer: (reply: Reply) => void): void {
     const question = { ...rewritten, words: wordsOf('rewritten') };
     this.#machines.ask(question, (outcome) => answer(rewritten.merged(OK, outcome)));
@@ -113,7 +116,10 @@ export class OtherClients {
     };
   }
 
-  /** The receipt counts the silent machines. */
+  /**
+   * Runs a transaction's command at the other machines, and returns its merged reply. The receipt counts the silent
+   * machines.
+   */
   #complete(command: Queued, own: Reply, receipt: Receipt): Reply {
     const spread = spreadIn(command);
     if (spread === undefined) {
@@ -163,7 +169,9 @@ export class OtherClients {
     return true;
   }
 
-  /** Changes nothing, since the transaction may not run. */
+  /**
+   * Fetches what a queued command needs from the other machines. Changes nothing, since the transaction may not run.
+   */
   #lookAhead(command: Queued, then: (outcome: Outcome) => void): void {
     const { args } = command;
     if (isSubcommand(command, 'list'))
@@ -206,7 +214,7 @@ export class OtherClients {
   }
 }
 
-/** Returns what answers the command. The client's later commands wait for that. */
+/** Defers the command, and returns a function that answers it. The client's later commands wait until then. */
 export function deferring(connection: DispatcherConnection): (reply: Reply) => void {
   const ticket = connection.defer();
   connection.holdBack();

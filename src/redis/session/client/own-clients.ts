@@ -31,7 +31,7 @@ import type { SessionDeps } from '../session.ts';
 import { Redirects } from '../tracking/redirects.ts';
 import { aboutOthers } from './client-commands.ts';
 
-/** What it uses of `dispatcher.ts`. */
+/** What this file needs from `dispatcher.ts`. */
 export interface OwnClientsDeps extends SessionDeps {
   readonly pubsub: PubSub;
   readonly subscribers: Subscribers;
@@ -61,7 +61,7 @@ export class OwnClients implements Participant {
     dispatcher.pubsub.machines.join(this);
   }
 
-  /** For a CLIENT command that has run here. */
+  /** The question that passes a CLIENT command on to the other machines, after it has run here. */
   questionOf([, ...words]: readonly Buffer[]): readonly Buffer[] {
     if (isAboutPause(words[0])) this.#pauseVersion += 1;
     return [...wordsOf('client', `${this.#pauseVersion}`), ...words];
@@ -126,7 +126,7 @@ export class OwnClients implements Participant {
     this.redirects.lost(machine);
   }
 
-  /** The version stands where CLIENT has its name. */
+  /** Runs another machine's CLIENT command. `args` has the pause version in place of the command's name. */
   #run(args: readonly Buffer[]): Reply {
     const [version = EMPTY, word] = args;
     if (isAboutPause(word)) this.#pauseVersion = Math.max(this.#pauseVersion, numberIn(version) ?? 0);

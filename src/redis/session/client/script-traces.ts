@@ -10,10 +10,12 @@ import { sha1 } from '../../lua/sha1.ts';
 import { functionIn, shaIn } from '../../scripting/script-words.ts';
 import { bytesIn, SHOWN_BYTES_MAX } from '../info/monitor-line.ts';
 
-/** A machine that has died, or had not heard of the monitor yet, fetches nothing. */
+/**
+ * How long a trace is kept. It is never fetched if the client's machine has died, or did not know of the monitor yet.
+ */
 const KEPT_MS = 10_000;
 
-/** So much of a script's arguments tells it from others. */
+/** How many of a script's arguments, and how much of each, go into the name of its trace. */
 const ARGUMENTS_MAX = 256;
 const ARGUMENT_BYTES_MAX = 256;
 
@@ -27,7 +29,7 @@ interface Trace {
   readonly untilMs: number;
 }
 
-/** The same for EVAL and for the EVALSHA that a gateway sends in its place. */
+/** The name of a script's trace. EVAL and the EVALSHA that a gateway sends in its place give the same name. */
 export function traceNameOf(args: readonly Buffer[]): string {
   const script = functionIn(args) ?? shaIn(args) ?? sha1(args[1] ?? EMPTY);
   const words = args
@@ -37,12 +39,12 @@ export function traceNameOf(args: readonly Buffer[]): string {
 }
 
 export class ScriptTraces {
-  /** The oldest is first in both. */
+  /** All traces, and the traces by name, oldest first. */
   readonly #all = new Set<Trace>();
   readonly #byName = new Map<string, Set<Trace>>();
   #bytes = 0;
 
-  /** Returns false if there is no room for it. */
+  /** Returns false if there is no room for the trace. */
   keep(name: string, lines: readonly string[], nowMs: number): boolean {
     this.#dropOld(nowMs);
     const trace = { name, lines, bytes: TRACE_BYTES + bytesIn(lines), untilMs: nowMs + KEPT_MS };

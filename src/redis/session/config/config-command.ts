@@ -18,7 +18,7 @@ export const config: SessionCommand = ([, word = EMPTY, ...more], _, deps) => {
     return new Pairs(found.map((one) => [one[0], valueOf(one, deps)] as const));
   }
   if (isWord(word, 'set')) return settings.set(more);
-  // With a file, `../config-rewrite.ts` has taken it.
+  // If there is a configuration file, `../config-rewrite.ts` has already handled REWRITE.
   if (isWord(word, 'rewrite')) return noFile;
   if (!isWord(word, 'resetstat')) return help;
   resetCounts(deps);

@@ -7,26 +7,29 @@ import { DEFAULT_USER } from '../../users/user.ts';
 
 export const REQUIREPASS = 'requirepass';
 
-/** A change may fail, or lose against another one. Then an earlier password stays in force. */
+/**
+ * How many passwords are remembered. A change may fail or lose against another, which leaves an earlier password in
+ * force.
+ */
 const PASSWORDS_MAX = 8;
 
-/** Nobody can log in with a longer one. */
+/** The longest password with which a client can log in. */
 const BYTES_MAX = 16_384;
 
 export class KnownPasswords {
-  /** Whether other servers are told of them. Without a secret anybody could pass for one. */
+  /** Whether the passwords are sent to other servers. Without a cluster secret, anybody could pose as a server. */
   areShared = false;
-  /** The newest is first. Characters are bytes. */
+  /** The passwords, newest first, with one character per byte. */
   #all: readonly string[] = [];
 
-  /** Returns false if it is not worth remembering. */
+  /** Remembers a password. Returns false if it is empty or too long. */
   note(password: string): boolean {
     if (password === '' || password.length > BYTES_MAX) return false;
     this.#all = [...new Set([password, ...this.#all])].slice(0, PASSWORDS_MAX);
     return true;
   }
 
-  /** Empty if none of them is in force. */
+  /** The remembered password that logs in the user `default`; empty if there is none. */
   inForceFor({ users, passwords }: Pick<Accounts, 'users' | 'passwords'>): string {
     const hashes = users.get(DEFAULT_USER)?.passwords ?? [];
     return this.#all.find((password) => hashes.includes(passwords.hash(password))) ?? '';

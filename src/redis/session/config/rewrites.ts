@@ -14,22 +14,22 @@ export type Named = readonly [name: string, value: string];
 export interface Rewrite {
   /** The time of the CONFIG REWRITE in milliseconds, or more if an earlier rewrite has had that version. */
   readonly version: number;
-  /** Of the cluster's record. A machine that knows only an older one waits. */
+  /** The version of the cluster's record of users and `maxmemory`. A machine that knows only an older one waits. */
   readonly recordVersion: number;
-  /** For a machine that has missed their CONFIG SET. Nothing of the cluster's record is among them. */
+  /** The settings to write, in case a machine has missed their CONFIG SET. Excludes what is in the cluster's record. */
   readonly values: readonly Named[];
 }
 
 export const NO_REWRITE: Rewrite = { version: 0, recordVersion: 0, values: [] };
 
-/** Hears why a write has failed. */
+/** Called when a write ends, with the reason if it failed. */
 export type Done = (failure: string | undefined) => void;
 
 /** The `redis.conf` of a machine. */
 export interface ConfigFile {
   /** The last rewrite before this start, with the values that the configuration has now. */
   readonly last: Rewrite;
-  /** Of a client of this machine, with the settings in force. */
+  /** Makes a new rewrite from the settings in force, for a client of this machine. */
   rewriteAfter(latest: Rewrite): Omit<Rewrite, 'recordVersion'>;
   /** Whether somebody has changed the file since that CONFIG REWRITE. */
   isEditedAfter(rewrite: Rewrite): boolean;
@@ -37,7 +37,7 @@ export interface ConfigFile {
   write(rewrite: Rewrite, done: Done): void;
 }
 
-/** A disk may hang while clients ask again and again. Further ones get an error. */
+/** The maximum number of waiting rewrites; more get an error. A disk may hang while clients keep asking. */
 const WAITING_MAX = 10_000;
 
 const TOO_MANY = 'too many rewrites are waiting';
@@ -49,16 +49,16 @@ export const replyOfRewrite = (failure: string | undefined): Reply =>
   failure === undefined ? OK : echoing(`ERR Rewriting config file: ${failure}`);
 
 export class Rewrites {
-  /** Called with each that is new here, which all servers then share. */
+  /** Called with each rewrite that is new here, so that it is shared with all servers. */
   onNew: (rewrite: Rewrite) => void = () => undefined;
   #latest = NO_REWRITE;
-  /** The version of the last one that was written here, has failed, or was older than the file. */
+  /** The version of the last rewrite that was written here, has failed, or was older than the file. */
   #handled = 0;
   /** -1 until the cluster's record is heard. */
   #recordVersion = -1;
   #file: ConfigFile | undefined;
   #isWriting = false;
-  /** Those who wait for the next write. */
+  /** The local clients and the other machines that wait for the next write. */
   readonly #clients: Done[] = [];
   readonly #machines: Done[] = [];
   readonly #adopt: (values: readonly Named[]) => void;
@@ -76,7 +76,7 @@ export class Rewrites {
     return this.#file !== undefined;
   }
 
-  /** Another machine may have told of a rewrite already. */
+  /** Attaches this machine's file, and applies any rewrite that another machine has announced already. */
   attach(file: ConfigFile): void {
     this.#file = file;
     this.#handled = file.last.version;
@@ -95,13 +95,16 @@ export class Rewrites {
     this.#goOn();
   }
 
-  /** For a client of this machine. The others are told once it is in the file here. */
+  /** Rewrites the file for a local client. The other machines are told once it is written. */
   rewrite(done: Done): void {
     if (this.#isInformed) this.#wait(this.#clients, done);
     else done(NOT_HEARD);
   }
 
-  /** For a machine whose client waits. That request is later than any edit, whatever the clocks say. */
+  /**
+   * Writes the latest rewrite for another machine whose client waits. The request counts as later than any edit of the
+   * file, whatever the clocks say.
+   */
   follow(done: Done): void {
     this.#wait(this.#machines, done);
   }
@@ -123,7 +126,7 @@ export class Rewrites {
     if (!this.#followsLatest(file) && this.#clients.length > 0) this.#writeNew(file);
   }
 
-  /** Returns whether it has begun a write. */
+  /** Writes the latest known rewrite, if that is needed. Returns whether a write has begun. */
   #followsLatest(file: ConfigFile): boolean {
     const rewrite = this.#latest;
     const waiting = this.#machines.splice(0);

@@ -7,10 +7,13 @@ import { INT_MAX, integer, oneOf, type Reader, savePoints, size, yesOrNo } from 
 import { CLIENTS_MAX, STRING_BYTES_MAX } from '../../commands/limits.ts';
 import { POLICIES } from '../../../common/maxmemory.ts';
 
-/** The first value is that of Redis 7.0, or what is so here. */
+/** A setting that accepts any valid value. `preset` is the default of Redis 7.0, or the value that describes Piazza. */
 type Idle = readonly [name: string, preset: string, read: Reader];
 
-/** `less`: values that are taken, too, because they ask for less than what is so anyway. */
+/**
+ * A setting with a fixed value. `less` lists values that are also accepted, because they ask for less than Piazza does
+ * anyway.
+ */
 type Fixed = readonly [
   name: string,
   value: string,
@@ -25,12 +28,12 @@ const duration = integer(1, INT_MAX);
 /** The name that Valkey has for `--zone`. */
 export const ZONE = 'availability-zone';
 
-/** Nothing here depends on these, so every value that Redis takes is taken, and shown. */
+/** Settings without effect here. Every value that Redis accepts is accepted and shown. */
 export const idle: readonly Idle[] = [
   // How Redis keeps types that do not exist here.
   ['list-compress-depth', '0', int],
 
-  // Its files. A write is on disk before it is acknowledged, whatever these say.
+  // Redis' persistence. Here a write is on disk before it is acknowledged, whatever these say.
   ['stop-writes-on-bgsave-error', 'yes', yesOrNo],
   ['rdbcompression', 'yes', yesOrNo],
   ['rdb-save-incremental-fsync', 'yes', yesOrNo],
@@ -43,7 +46,7 @@ export const idle: readonly Idle[] = [
   ['auto-aof-rewrite-min-size', '67108864', size()],
   ['auto-aof-rewrite-percentage', '100', int],
 
-  // How it evicts, expires and frees keys.
+  // How Redis evicts, expires and frees keys.
   ['maxmemory-eviction-tenacity', '10', integer(0, 100)],
   ['maxmemory-samples', '5', duration],
   ['active-expire-effort', '1', integer(1, 10)],
@@ -62,7 +65,7 @@ export const idle: readonly Idle[] = [
   ['lazyfree-lazy-user-del', 'no', yesOrNo],
   ['lazyfree-lazy-user-flush', 'no', yesOrNo],
 
-  // How it copies to its replicas.
+  // How Redis replicates.
   ['repl-backlog-size', '1048576', size(1)],
   ['repl-backlog-ttl', '3600', integer()],
   ['repl-diskless-sync', 'yes', yesOrNo],
@@ -84,7 +87,7 @@ export const idle: readonly Idle[] = [
   ['replica-read-only', 'yes', yesOrNo],
   ['replica-serve-stale-data', 'yes', yesOrNo],
 
-  // Its timers, its threads and its crashes.
+  // Redis' timers, threads and crash reports.
   ['dynamic-hz', 'yes', yesOrNo],
   ['hz', '10', integer(1, 500)],
   ['shutdown-timeout', '10', int],
@@ -100,7 +103,7 @@ export const idle: readonly Idle[] = [
   ['prefetch-batch-max-size', '16', integer(0, 128)],
 ];
 
-/** The log (`loglevel.ts`) and the ports for clients follow these. Every value that Redis takes is taken. */
+/** Settings that apply to the log (`loglevel.ts`) and the client ports. Every value that Redis accepts is accepted. */
 export const followed: readonly Idle[] = [
   ['loglevel', 'notice', oneOf('debug', 'verbose', 'notice', 'warning', 'nothing')],
   ['tcp-keepalive', '300', int],
@@ -111,7 +114,10 @@ const SYNCS = oneOf('everysec', 'always', 'no');
 
 const FOR_ALL = 'it changes the whole cluster, which cannot be done here or in a transaction';
 
-/** These are always so, unless the cluster changes them (`../maxmemory-change.ts`). Other values are refused, and the reason says what to use instead. */
+/**
+ * Settings with a fixed value, unless the cluster changes them (`../maxmemory-change.ts`). Other values are refused,
+ * and the reason says what to use instead.
+ */
 export const fixed: readonly Fixed[] = [
   [
     'save',
@@ -130,7 +136,7 @@ export const fixed: readonly Fixed[] = [
   ['cluster-require-full-coverage', 'no', yesOrNo, 'keys are served whenever their own partition can be'],
 ];
 
-/** These are given at the start. Redis does not take them either while it runs; Valkey takes a zone. */
+/** Settings that are fixed at startup, as in Redis. Only Valkey lets the zone change at run time. */
 export const immutable: readonly (readonly [name: string, value: string])[] = [
   ['databases', '16'],
   [ZONE, ''],
@@ -153,7 +159,10 @@ export const immutable: readonly (readonly [name: string, value: string])[] = [
   ['tcp-backlog', '511'],
 ];
 
-/** Valkey refuses these even with the value that they have. Others that cannot change here may be set to that. */
+/**
+ * Settings for which Valkey refuses even the current value. Other unchangeable settings may be set to their current
+ * value.
+ */
 export const atStartOnly: readonly string[] = `
   aclfile always-show-logo appenddirname appendfilename cluster-config-file cluster-enabled daemonize databases disable-thp
   enable-debug-command enable-module-command enable-protected-configs logfile pidfile rdbchecksum replicaof set-proc-title
@@ -162,16 +171,19 @@ export const atStartOnly: readonly string[] = `
   .trim()
   .split(/\s+/);
 
-/** As in Valkey, CONFIG GET shows these only to whoever names them. */
+/** Settings that CONFIG GET shows only by exact name, as in Valkey. */
 export const hidden: readonly string[] = ['key-load-delay', 'min-string-size-avoid-copy-reply'];
 
-/** `Settings` refuses these. `piazza-server` takes `requirepass` as a change of the users (`config-command.ts`). */
+/**
+ * Settings that `Settings` refuses, with what to use instead. `piazza-server` treats `requirepass` as a change of the
+ * users (`config-command.ts`).
+ */
 export const elsewhere: ReadonlyMap<string, string> = new Map([
   ['requirepass', 'use ACL SETUSER default at the gateway instead'],
   ['masterauth', 'start all servers with --secret-file instead'],
 ]);
 
-/** Second names, as in Redis. */
+/** The aliases of settings, as in Redis. */
 export const otherNames: ReadonlyMap<string, string> = new Map([
   ['hash-max-ziplist-entries', 'hash-max-listpack-entries'],
   ['hash-max-ziplist-value', 'hash-max-listpack-value'],

@@ -53,7 +53,7 @@ export const tunedReaderOf = (name: string): Reader | undefined => tunedReaders.
 
 export const OF_CLUSTER: readonly string[] = ['maxmemory', 'maxmemory-policy'];
 
-/** Whoever could set these could have a file written anywhere. */
+/** Settings that clients may never change, since that would let them have a file written anywhere. */
 const PROTECTED: readonly string[] = ['dir', 'dbfilename'];
 
 const IMMUTABLE = "can't set immutable config";
@@ -61,9 +61,9 @@ const IMMUTABLE = "can't set immutable config";
 const failed = (name: string, why: string): Failure =>
   echoing(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${why}`);
 
-/** A setting that takes effect when it is set. Both are given a value in its normal form. */
+/** A setting that takes effect when it is set. Both functions get the value in its normal form. */
 export interface Live {
-  /** Left out: it takes effect through `tuning`. */
+  /** Absent if the setting takes effect through `tuning`. */
   readonly apply?: (value: string) => void;
   readonly refusalOf?: (value: string) => string | undefined;
 }
@@ -78,32 +78,32 @@ export class Settings {
   /** Called when a client of this server has set something, which all servers then share. */
   onSet: (name: string, value: string) => void = () => undefined;
   tuning: Tuning;
-  /** Of its `redis.conf`; empty if it has none. */
+  /** The path of this server's `redis.conf`; empty if it has none. */
   filePath = '';
-  /** What the cluster has said last. */
+  /** The `maxmemory` and policy that the cluster announced last. */
   maxmemory = NO_MAXMEMORY;
   readonly passwords = new KnownPasswords();
   readonly rewrites = new Rewrites((values) => {
     this.startWith(values);
     this.noteRewritten(values);
   });
-  /** Asks the leader. `then` hears why it is refused. Undefined where nobody can be asked. */
+  /** Asks the leader to change `maxmemory`; `then` gets the refusal, if any. Undefined where no leader can be asked. */
   changeMaxmemory:
     ((change: MaxmemoryChange, by: string, then: (refusal: string | undefined) => void) => void) | undefined;
-  /** What is so here, unless something else is given or set. */
+  /** This server's defaults, which apply unless a value is given or set. */
   readonly #facts: Map<string, string>;
   #live: TakenOver['live'] | undefined;
-  /** By the file and the options. */
+  /** The values given by the configuration file and the command line. */
   readonly #given = new Map<string, string>();
-  /** By clients. */
+  /** The values set by clients. */
   readonly #kept = new Map<string, string>();
-  /** The names of those that clients have set before a CONFIG REWRITE, perhaps before all servers have stopped. */
+  /** The names of the settings that clients set before a CONFIG REWRITE, perhaps before a restart of all servers. */
   readonly #rewritten = new Set<string>();
-  /** What other servers have taken, and this one can take only after `takeOver`. */
+  /** Values set at other servers, which this one can apply only after `takeOver`. */
   readonly #postponed = new Map<string, string>();
   readonly #followers: ((tuning: Tuning) => void)[] = [];
 
-  /** `own`: what this server knows better than the table, and its own settings. Names are in lower case. */
+  /** `own`: this server's own settings, and its overrides of the table. Names are in lower case. */
   constructor(own: readonly Named[] = []) {
     this.#facts = new Map([...presets, ...own]);
     this.tuning = this.#tuningNow();
@@ -128,12 +128,12 @@ export class Settings {
     return this.#live !== undefined;
   }
 
-  /** Which events about keys clients are sent, such as `AKE`. Undefined: nobody has said so. */
+  /** `notify-keyspace-events`, such as `AKE`; undefined if it was never set. */
   get wantedEvents(): string | undefined {
     return this.#kept.get(EVENTS) ?? this.#given.get(EVENTS);
   }
 
-  /** Of the settings that clients have set. */
+  /** The names of the settings that clients have set. */
   get changedNames(): Iterable<string> {
     return this.#kept.keys();
   }
@@ -148,7 +148,7 @@ export class Settings {
     return Number(this.shownOf('tcp-keepalive')) * 1_000;
   }
 
-  /** Of this server; empty if it has none. */
+  /** This server's availability zone; empty if it has none. */
   get zone(): string {
     return this.shownOf(ZONE);
   }
@@ -175,7 +175,10 @@ export class Settings {
     return OK;
   }
 
-  /** What `name value …` wants of the cluster, and how to set the rest. Undefined: nothing but what is so already. */
+  /**
+   * Splits `name value …` into a change of the cluster's `maxmemory` or policy, and a function that sets the rest.
+   * Undefined if neither would change.
+   */
   maxmemoryChangeIn(
     words: readonly Buffer[],
   ): { readonly change: MaxmemoryChange; readonly setOthers: () => void } | Failure | undefined {
@@ -197,7 +200,7 @@ export class Settings {
     this.#retune();
   }
 
-  /** The values in their normal form, or the first error. Those named `free` may have any value. */
+  /** The values in their normal form, or the first error. The settings named in `free` accept any valid value. */
   #readAll(words: readonly Buffer[], free: readonly string[]): ReadonlyMap<string, string> | Failure {
     if (words.length % 2 !== 0) return syntaxError;
     const names = words.filter((_, index) => index % 2 === 0).map(textOf);
@@ -265,7 +268,7 @@ export class Settings {
   }
 
   #tuningNow(): Tuning {
-    // The separate programs take only values that are meant to change nothing.
+    // Programs other than `piazza-server` accept only values that are meant to change nothing.
     const isSet = (name: string): boolean =>
       this.#live !== undefined && (this.#kept.has(name) || this.#rewritten.has(name));
     return tuningOf((name) => this.shownOf(name), isSet);
@@ -276,12 +279,12 @@ export class Settings {
     for (const follower of this.#followers) follower(this.tuning);
   }
 
-  /** In its normal form. */
+  /** The current value of a setting, in its normal form. */
   shownOf(name: string): string {
     return this.#kept.get(name) ?? this.#given.get(name) ?? this.#facts.get(name) ?? '';
   }
 
-  /** The error if one of these cannot be set at all. */
+  /** The error if one of these settings cannot be set at all. */
   #refusalOf(names: readonly string[]): Failure | undefined {
     const seen = new Set<string>();
     for (const typed of names) {
@@ -316,13 +319,16 @@ export class Settings {
   }
 }
 
-/** For a setting that cannot change. */
+/** Accepts only the current value of a setting that cannot change. */
 const unchanged = (value: string, bytes: Buffer): ParsedValue =>
   bytes.equals(Buffer.from(value)) ? { value } : { why: IMMUTABLE };
 
 export const firstNameOf = (name: string): string => otherNames.get(name) ?? name;
 
-/** By their first names. What cannot be set, is the cluster's or has a wrong value is left out. */
+/**
+ * Resolves aliases and normalises values. Drops settings that cannot be set, belong to the cluster, or have an invalid
+ * value.
+ */
 export const normalFormsOf = (all: readonly Named[]): readonly Named[] =>
   all.flatMap(([typed, text]) => {
     const name = firstNameOf(typed);

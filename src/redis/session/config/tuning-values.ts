@@ -52,7 +52,7 @@ export const outputLimits: Reader = (bytes) => {
   return { value: limits.join(' ') };
 };
 
-/** The three numbers that a value in its normal form gives this class last. */
+/** A client class's hard limit, soft limit and seconds, from its last occurrence in a normalised value. */
 function numbersOf(name: string, value: string): readonly string[] {
   const words = value.split(' ');
   const at = words.lastIndexOf(name);

@@ -65,25 +65,32 @@ export interface Tuning {
   readonly slowLog: { readonly slowMs: number; readonly entriesMax: number };
   readonly aclLogEntriesMax: number;
   readonly spikeMs: number;
-  /** 0: no script is interrupted. */
+  /** 0 means that scripts are never interrupted. */
   readonly busyThresholdMs: number;
-  /** Undefined: latencies are not tracked. */
+  /** The latency percentiles that INFO shows; undefined if latencies are not tracked. */
   readonly percentiles: readonly number[] | undefined;
   readonly clients: ClientLimits;
   readonly encodingLimits: EncodingLimits;
   /** How many keys are tracked for client-side caches. */
   readonly trackedMax: number;
-  /** How many replicas a write needs besides the owner. Undefined: no client has said so, and the cluster's `minCopies` holds. */
+  /**
+   * How many replicas a write needs besides the owner. Undefined if no client has set it; then the cluster's
+   * `minCopies` applies.
+   */
   readonly replicasToWrite: number | undefined;
   readonly isRdbVersionStrict: boolean;
 }
 
-/** As in Redis, clients may always have so much. */
+/** The lowest effective `maxmemory-clients`, as in Redis. */
 const CLIENTS_BYTES_MIN = 128 * 1_024;
 
 type IsSet = (name: string) => boolean;
 
-/** A client's lag of 0 turns the guard off, and a file's leaves `minCopies` in force. Another lag does not, even at a machine whose own file asks for no replicas. */
+/**
+ * The effective `min-replicas-to-write`; undefined leaves `minCopies` in force. A `min-replicas-max-lag` of 0 turns the
+ * guard off if a client set it, and leaves `minCopies` in force if it comes from a file. Setting another lag never
+ * turns the guard off, even at a machine whose own file asks for no replicas.
+ */
 function replicasToWriteOf(numberOf: (name: string) => number, isSet: IsSet): number | undefined {
   if (!isSet(REPLICAS_TO_WRITE) && !isSet(MAX_LAG)) return undefined;
   const count = numberOf(REPLICAS_TO_WRITE);

@@ -1,4 +1,4 @@
-/** For INFO: a key counts once, although clients of several machines may be blocked at it. */
+/** Counts the blocking keys for INFO. A key counts once, even if clients of several machines are blocked on it. */
 import { noteProgress } from '../../../common/progress.ts';
 import type { BlockedClients } from '../../blocking/blocked-clients.ts';
 import { xxh64 } from '../../types/xxh3.ts';
@@ -7,10 +7,10 @@ import type { InfoField } from './info.ts';
 /** The digest of each key, with 1 if its deletion ends a wait, and otherwise 0. */
 export type BlockingKeys = readonly (readonly [digest: number, endsWithKey: number])[];
 
-/** What a report can hold. Further keys count once for each machine. */
+/** The maximum number of keys in a report. Further keys count once for each machine. */
 const KEYS_MAX = 65_536;
 
-/** A number of JSON keeps 53 bits. */
+/** A hash of 53 bits, which a JSON number holds exactly. */
 const digestOf = (key: string): number => Number(xxh64(Buffer.from(key)) >> 11n);
 
 export const blockingKeysOf = ({ keys }: BlockedClients): BlockingKeys =>
@@ -19,7 +19,10 @@ export const blockingKeysOf = ({ keys }: BlockedClients): BlockingKeys =>
     return [digestOf(key), Number(endsWithKey)];
   });
 
-/** `summed`: the section `Clients` with the sums of all machines, whose keys are `all`. */
+/**
+ * Removes the double counting from `summed`, the `Clients` section summed over all machines. `all` has every machine's
+ * keys.
+ */
 export function withKeysOnce(summed: readonly InfoField[], all: BlockingKeys): readonly InfoField[] {
   const repetitions = new Map([
     ['total_blocking_keys', repetitionsIn(all)],

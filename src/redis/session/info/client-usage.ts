@@ -18,7 +18,10 @@ export interface CountingDispatcher {
 
 export type ClientUsage = Pick<Usage, 'clients' | 'commands' | 'errors' | 'unknownCommands' | 'pause'>;
 
-/** `behind`: a second dispatcher in the process, which gets commands from other servers. Their errors are counted there. */
+/**
+ * `behind` is a second dispatcher in the process, which gets commands from other servers. Those servers count their own
+ * errors.
+ */
 export function clientUsageOf(dispatcher: CountingDispatcher, behind?: CountingDispatcher): ClientUsage {
   const pause = [dispatcher, behind]
     .map((one) => one?.pause.state)

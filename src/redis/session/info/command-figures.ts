@@ -37,7 +37,7 @@ export function placeOf([name, word]: readonly Buffer[]): number {
   return subcommand === undefined ? spec.index : (placeOfSubcommand.get(subcommand) ?? spec.index);
 }
 
-/** After these errors, too, a command has not been run. */
+/** The error codes that mean a command was rejected without running, as after a failed `checkCommand`. */
 const NOT_RUN: ReadonlySet<string> = new Set([
   'MOVED',
   'CROSSSLOT',
@@ -47,19 +47,22 @@ const NOT_RUN: ReadonlySet<string> = new Set([
   ...Object.entries(faults).flatMap(([code, { definite }]) => (definite ? [code] : [])),
 ]);
 
-/** More kinds of errors than there are. */
+/** The maximum number of distinct error codes counted: more than exist. */
 const CODES_MAX = 128;
 
-/** Under this name are counted unknown commands beyond the first few, and what does not look like a name: it may be a value. */
+/**
+ * The name under which unknown commands beyond the first few are counted, as is anything that may be a value rather
+ * than a name.
+ */
 const OTHER = '(other)';
 const COMMAND_NAME = /^[a-z][a-z0-9._-]{0,31}$/;
 
 const MINUS = 0x2d;
 
-/** Enough to tell one error from another. */
+/** How much of an error is read: enough to tell it from others. */
 const ERROR_BYTES_READ = 80;
 
-/** Whose command it was. */
+/** The client that sent a command. */
 export interface Caller {
   readonly id: number;
   readonly remoteAddress: string;
@@ -76,13 +79,13 @@ export class CommandFigures {
   readonly #rejected = new Float64Array(names.length);
   readonly #failed = new Float64Array(names.length);
   readonly #histograms = names.map((): LatencyHistogram | undefined => undefined);
-  /** Those that INFO shows. Undefined: latencies are not tracked. */
+  /** The latency percentiles that INFO shows; undefined if latencies are not tracked. */
   percentiles: readonly number[] | undefined;
   readonly #errors = new Map<string, number>();
-  /** Those that scripts have caught, by code. No client got them, so only INFO counts them. */
+  /** The counts of errors that scripts have caught, by code. No client got them, so only INFO includes them. */
   readonly #caught = new Map<string, number>();
   readonly #unknown = new Map<string, number>();
-  /** For a role that draws conclusions from the errors of its clients. */
+  /** Called for each error reply, so that the slave or gateway can draw conclusions from it. */
   onError: ((client: Caller, args: readonly Buffer[], text: string) => void) | undefined;
 
   /** Hears of every answer while it is set. `raw`: the answer, if it was encoded already. */
@@ -90,17 +93,17 @@ export class CommandFigures {
   /** How many commands scripts have called since the start. */
   callsOfScripts = 0;
 
-  /** By code. */
+  /** The counts of error replies, by code. */
   get errors(): ReadonlyMap<string, number> {
     return this.#errors;
   }
 
-  /** By name. */
+  /** The counts of unknown commands, by name. */
   get unknownCommands(): ReadonlyMap<string, number> {
     return this.#unknown;
   }
 
-  /** By name, of the commands that were called. */
+  /** The latency histogram of each command that has been called. */
   get histograms(): ReadonlyMap<string, LatencyHistogram> {
     return new Map(
       this.#histograms.flatMap((one, place) => (one ? [[names[place] ?? '', one] as const] : [])),
@@ -119,7 +122,10 @@ export class CommandFigures {
     return this.#calls[place] ?? 0;
   }
 
-  /** An error counts by its code when the script passes it on. */
+  /**
+   * Counts a command that a script has called. Its error is counted by code only later, when the script passes it on or
+   * catches it.
+   */
   addCallOfScript(place: number, reply: Reply): void {
     this.callsOfScripts += 1;
     this.addCall(place);
@@ -135,7 +141,7 @@ export class CommandFigures {
     countCode(this.#caught, codeOf(text));
   }
 
-  /** So many calls took this long together. */
+  /** Records that `calls` calls took `ms` in total. */
   addTime(place: number, ms: number, calls = 1): void {
     add(this.#tookMs, place, ms);
     if (this.percentiles !== undefined)
@@ -155,7 +161,7 @@ export class CommandFigures {
     return error;
   }
 
-  /** For COMMANDLOG. */
+  /** Adds the command to COMMANDLOG if its request or reply is large. */
   noteSizes(
     command: Logged,
     { requestBytes, replyBytes }: Readonly<Record<'requestBytes' | 'replyBytes', number>>,
@@ -230,7 +236,7 @@ export const latencyFields = (
     percentiles.map((percent) => `p${percent}=${histogram.percentile(percent).toFixed(3)}`).join(','),
   ]);
 
-/** What `PIAZZA IN database command …` runs is what counts. */
+/** Unwraps `PIAZZA IN database command …`, so that the inner command is counted. */
 function commandIn(args: readonly Buffer[]): readonly Buffer[] {
   const [name, word] = args;
   const isCarried = name !== undefined && word !== undefined && isWord(name, 'piazza') && isWord(word, 'in');

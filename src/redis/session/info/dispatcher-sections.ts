@@ -106,7 +106,10 @@ const pauseFields = ({ leftMs, isForAll }: PauseState): readonly InfoField[] => 
   ['paused_timeout_milliseconds', leftMs],
 ];
 
-/** Lua has no heap of its own, and keeps nothing between two scripts but their code. That counts by its text. */
+/**
+ * Our Lua has no heap of its own, and keeps only code between scripts. That memory is estimated from the length of the
+ * source.
+ */
 const scriptFields = (ofScripts: number, ofFunctions: number): readonly InfoField[] => [
   ...withHuman('used_memory_lua', ofScripts),
   ['used_memory_vm_eval', ofScripts],

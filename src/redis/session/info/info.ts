@@ -30,9 +30,9 @@ export interface ProcessorTimes {
 
 export interface ProcessFacts {
   readonly version: string;
-  /** Of the operating system: its name, release and processor. */
+  /** The operating system's name, release and architecture. */
   readonly system: string;
-  /** 40 random hex digits, others at each start. */
+  /** 40 random hex digits, new at each start. */
   readonly runId: string;
   /** Milliseconds since 1970. */
   readonly wallMs: number;
@@ -43,7 +43,7 @@ export interface ProcessFacts {
   readonly port: number;
   readonly uptimeMs: number;
   readonly clientsMax: number;
-  /** Both since the start. Connections are rejected when there are too many. */
+  /** The connections accepted and rejected since the start. Connections are rejected when there are too many. */
   readonly connectionsReceived: number;
   readonly connectionsRejected: number;
   readonly dismissals: Readonly<Dismissals>;
@@ -52,14 +52,14 @@ export interface ProcessFacts {
   /** Bytes from and to clients since the start, and now in each second. */
   readonly traffic: Traffic;
   readonly trafficPerSecond: Traffic;
-  /** How it talks to clients: `epoll`, or `net` for Node's own sockets. */
+  /** The socket implementation for clients: `epoll`, or `net` for Node's own. */
   readonly sockets: string;
   readonly memory: MemoryFacts;
-  /** Since the start. Only Linux tells those of the main thread and of ended children. */
+  /** The processor times since the start. Only Linux reports those of the main thread and of ended children. */
   readonly processor: ProcessorTimes;
   readonly mainThread?: ProcessorTimes | undefined;
   readonly children?: ProcessorTimes | undefined;
-  /** For how long the main thread has not waited for events. */
+  /** How long the main thread has been busy, rather than waiting for events. */
   readonly activeMs: number;
 }
 
@@ -78,7 +78,7 @@ const NO_FORKS = zeros(
   'async_loading current_cow_peak current_cow_size current_cow_size_age rdb_last_cow_size aof_last_cow_size module_fork_in_progress',
 );
 
-/** Memory is not taken for these. */
+/** Kinds of memory use that Redis has and Piazza does not. */
 const NO_MEMORY = zeros(
   'active_defrag_running lazyfree_pending_objects mem_not_counted_for_evict mem_replication_backlog mem_total_replication_buffers mem_clients_slaves mem_aof_buffer',
 );
@@ -93,7 +93,7 @@ export const keyspaceSection = (keyspace: Keyspace): InfoSection => [
   ]),
 ];
 
-/** With the sums of what slaves have reported. */
+/** Adds each database's count of expiring keys and their mean TTL, combined from the slaves' reports. */
 export function withExpiring(keyspace: Keyspace, reported: readonly ExpiringKeys[]): Keyspace {
   const sums = new Map<number, { readonly expiring: number; readonly ttlMs: number }>();
   for (const { database, keys, meanTtlMs } of reported) {
@@ -117,7 +117,7 @@ const KEY_COUNTS = [
 
 export type KeyCount = (typeof KEY_COUNTS)[number][0];
 
-/** Under a bound, `used_memory` is the data that counts against it, and no longer the memory of the process. */
+/** With `maxmemory` set, `used_memory` is the data that counts against it, rather than the memory of the process. */
 export const evictionSections = (
   { bytes, policy }: Maxmemory,
   usedBytes: number | undefined,
@@ -193,7 +193,7 @@ function commonSections(facts: ProcessFacts): readonly InfoSection[] {
     // owners.
     ['Replication', [['role', 'master'], ['connected_slaves', 0], ['master_repl_offset', 0], ...NO_BACKLOG]],
     ['CPU', processorFields(facts)],
-    // What comes from elsewhere has its place in the order of Redis, too.
+    // Empty placeholders, so that sections filled elsewhere appear in the order of Redis.
     ['Modules', []],
     ['Commandstats', []],
     ['Errorstats', []],
@@ -245,7 +245,7 @@ const statsFields = (facts: ProcessFacts): readonly InfoField[] => [
   ...zeros('total_active_defrag_time current_active_defrag_time acl_access_denied_tls_cert'),
 ];
 
-/** As Redis prints them, although it calls them `kbps`. */
+/** Formats KiB as Redis does for the fields that it calls `kbps`. */
 const kibibytes = (bytes: number): string => (bytes / 1024).toFixed(2);
 
 const ALL_WORDS = new Set(['all', 'everything']);

@@ -2,7 +2,7 @@
 const STEP_BITS = 4;
 const STEPS = 1 << STEP_BITS;
 
-/** Times are whole numbers of this unit, up to two minutes. */
+/** Times are counted in sixteenths of a microsecond, up to two minutes. */
 const UNITS_A_MICRO = 16;
 const UNITS_MAX = 2 ** 31 - 1;
 
@@ -11,20 +11,20 @@ function bucketOf(units: number): number {
   return shift * STEPS + (units >>> shift);
 }
 
-/** In microseconds. */
+/** The upper bound of a bucket, in microseconds. */
 function endOf(bucket: number): number {
   const shift = Math.max(0, (bucket >>> STEP_BITS) - 1);
   return ((bucket - shift * STEPS + 1) * 2 ** shift) / UNITS_A_MICRO;
 }
 
-/** Those that are not empty. */
+/** The non-empty buckets of a histogram. */
 export type Buckets = readonly (readonly [bucket: number, calls: number])[];
 
 export class LatencyHistogram {
   readonly #counts = new Float64Array(bucketOf(UNITS_MAX) + 1);
   calls = 0;
 
-  /** So many calls took this long each. */
+  /** Records `calls` calls that took `ms` each. */
   add(ms: number, calls: number): void {
     const bucket = bucketOf(Math.min(UNITS_MAX, Math.max(0, ms) * 1_000 * UNITS_A_MICRO) | 0);
     this.#counts[bucket] = (this.#counts[bucket] ?? 0) + calls;
@@ -42,13 +42,13 @@ export class LatencyHistogram {
     }
   }
 
-  /** The microseconds within which so many of a hundred calls ended. */
+  /** The latency at this percentile, in microseconds. */
   percentile(percent: number): number {
     let left = Math.max(1, Math.round((this.calls * percent) / 100));
     return endOf(this.#counts.findIndex((count) => (left -= count) <= 0));
   }
 
-  /** For powers of two of microseconds: how many calls took no longer. Those that add no call are left out. */
+  /** The cumulative number of calls for each power of two of microseconds. Powers that add no call are left out. */
   cumulated(): ReadonlyMap<number, number> {
     const found = new Map<number, number>();
     let calls = 0;
@@ -58,7 +58,7 @@ export class LatencyHistogram {
   }
 }
 
-/** By command, each the sum of all that have its name. */
+/** Sums the histograms of each command. */
 export function mergedHistograms(
   all: readonly (readonly [command: string, buckets: Buckets])[],
 ): ReadonlyMap<string, LatencyHistogram> {

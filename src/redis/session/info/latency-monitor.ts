@@ -9,10 +9,10 @@ import { isWord } from '../../commands/parse/word.ts';
 import { commandOf } from '../../commands/registry.ts';
 import type { LatencyHistogram } from './latency-histogram.ts';
 
-/** As in Redis. */
+/** The samples kept per event, as in Redis. */
 const SAMPLES_MAX = 160;
 
-/** Since 1970, and the longest time in it. */
+/** A second since 1970, and the longest latency within it. */
 type Sample = readonly [second: number, ms: number];
 
 export interface Spikes {
@@ -40,7 +40,7 @@ function together(a: Spikes | undefined, b: Spikes): Spikes {
 export class LatencyMonitor {
   readonly #events = new Map<string, Spikes>();
 
-  /** Of this machine. */
+  /** The latency spikes of this machine. */
   get spikes(): readonly Spikes[] {
     return [...this.#events.values()];
   }

@@ -3,13 +3,13 @@ type Field = readonly [name: string, value: string | number];
 
 /** In bytes. */
 export interface MemoryFacts {
-  /** In the heap and in buffers: now, and when the server began. */
+  /** The memory used in the heap and in buffers: now, and at startup. */
   readonly used: number;
   readonly atStart: number;
   /** What the heap and the buffers have taken from the system, and how much of that is in memory. */
   readonly taken: number;
   readonly takenResident: number;
-  /** Of the whole process: now, and at most. */
+  /** The resident size of the whole process: now, and at its peak. */
   readonly resident: number;
   readonly peak: number;
   readonly ofMachine: number;
@@ -35,7 +35,7 @@ export const memoryFields = (memory: MemoryFacts): readonly Field[] => [
   ...withHuman('used_memory', memory.used),
   ...withHuman('used_memory_rss', memory.resident),
   ...withHuman('used_memory_peak', memory.peak),
-  // The data is on disk.
+  // The data is on disk, so all memory counts as overhead.
   ['used_memory_overhead', memory.used],
   ['used_memory_startup', memory.atStart],
   ['allocator_allocated', memory.used],
@@ -51,7 +51,7 @@ export const memoryFields = (memory: MemoryFacts): readonly Field[] => [
   ['mem_allocator', 'libc'],
 ];
 
-/** With the percentages that follow from these fields. */
+/** Appends the percentage fields, computed from the others. */
 export function withShares(fields: readonly Field[]): readonly Field[] {
   const values = new Map(fields);
   const bytesOf = (suffix: string): number => Number(values.get(`used_memory${suffix}`));

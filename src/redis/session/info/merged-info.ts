@@ -14,13 +14,13 @@ export const IS_MASTER = 'is_master';
 
 export interface Heard {
   readonly sections: readonly InfoSection[];
-  /** Whether it has answered the last question. */
+  /** Whether the machine has answered the latest request for its report. */
   readonly isFresh: boolean;
 }
 
 const OF_MASTER: readonly string[] = ['Memory', 'Stats', 'CPU'];
 
-/** Each field is a list such as `calls=1,usec=5`, and machines may have different ones. */
+/** The sections in which each field is a list such as `calls=1,usec=5`, and machines may have different fields. */
 const LISTED: readonly string[] = ['Commandstats', 'Errorstats'];
 
 const SUMMED =
@@ -44,7 +44,7 @@ export function mergedInfo(own: readonly InfoSection[], others: readonly Heard[]
   });
 }
 
-/** During a failover two may say so. */
+/** The master's report. During a failover two machines may claim to be the master. */
 function masterAmong(all: readonly Heard[]): Heard | undefined {
   const figureOf = ({ sections }: Heard, name: string): number =>
     Number(new Map(fieldsOf(sections, 'Piazza')).get(name) ?? 0);

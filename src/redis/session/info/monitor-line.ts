@@ -7,20 +7,20 @@ export interface Seen {
   readonly spec: CommandSpec;
   /** Beginning with the command's name. */
   readonly args: readonly Buffer[];
-  /** The one that is selected after the command. */
+  /** The database that is selected after the command. */
   readonly database: number;
 }
 
 /** What stands for the address if a script has sent the command. */
 export const FROM_SCRIPT = 'lua';
 
-/** No connection takes more, and it could be too long for a string. */
+/** The most that MONITOR shows at once. No connection accepts more, and more could exceed the maximum string length. */
 export const SHOWN_BYTES_MAX = 64 << 20;
 
 export const bytesIn = (args: readonly { readonly length: number }[]): number =>
   args.reduce((sum, { length }) => sum + length, 0);
 
-/** Without its time. There is none for commands that are not shown. As in Redis, these are administrative commands and QUIT. */
+/** The command's line without its timestamp. As in Redis, administrative commands and QUIT get no line. */
 export function monitorLines({ spec, args, database }: Seen, address: string): readonly string[] {
   if (specIn(spec, args).flags.includes('admin') || spec.name === 'quit') return [];
   return [`[${database} ${address}] ${redacted(args).map(quoted).join(' ')}`];

@@ -8,14 +8,14 @@ import type { Reply } from '../../../common/reply.ts';
 
 export interface LogEntry {
   readonly number: number;
-  /** The start of the server that wrote it; empty where there are no others. */
+  /** The mesh name of the server that wrote the entry; empty where there are no other servers. */
   readonly origin: string;
   /** An entry replaces an earlier one of its origin with the same key. */
   readonly key: number;
   readonly fields: readonly Reply[];
 }
 
-/** Whatever the settings say. An entry may take 8 kB. */
+/** The hard limit on entries, whatever the settings say. An entry may take 8 kB. */
 const ENTRIES_MAX = 16_384;
 
 const isBefore = (a: LogEntry, b: LogEntry): boolean =>

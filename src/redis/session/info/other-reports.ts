@@ -11,10 +11,13 @@ import type { InfoSection } from './info.ts';
 import { fieldsOf, type Heard } from './merged-info.ts';
 import { type Details, type Report, reportIn } from './report.ts';
 
-/** Health checks send INFO, and give up after a second. Only the first command waits for a machine that hangs. */
+/**
+ * How long to wait for reports. Health checks send INFO, and give up after a second. Only the first command waits for a
+ * machine that hangs.
+ */
 const WAIT_MS = 400;
 
-/** All that a machine of an earlier version answers. They begin each answer. */
+/** The counts with which every answer begins. A machine of an earlier version answers with nothing else. */
 const COUNTS = ['connected_clients', 'blocked_clients', 'tracking_clients'];
 
 interface Known extends Heard {
@@ -62,7 +65,7 @@ export class OtherReports {
     return [...this.#known.values()].flatMap(({ details }) => details ?? []);
   }
 
-  /** `then` is called when they have all that the others knew by now. That may be before this returns. */
+  /** Calls `then` once the reports have everything that the other machines know now, perhaps before this returns. */
   refresh(needsDetails: boolean, then: () => void): void {
     this.#waiting.push(then);
     this.#needsDetails ||= needsDetails;

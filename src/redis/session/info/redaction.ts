@@ -10,10 +10,10 @@ const SECRET_SETTING = /pass|auth|secret/i;
 /** Longer than the name of any setting. */
 const NAME_BYTES_MAX = 64;
 
-/** Its options follow these, and may have a password. */
+/** The number of MIGRATE's words before its options, which may contain a password. */
 const MIGRATE_WORDS = 6;
 
-/** Each with the number of secret words behind it. */
+/** MIGRATE's options, each with the number of secret arguments that follow it. */
 const MIGRATE_OPTIONS = [
   ['copy', 0],
   ['replace', 0],
@@ -21,7 +21,7 @@ const MIGRATE_OPTIONS = [
   ['auth2', 2],
 ] as const;
 
-/** With each option once. */
+/** The number of words in a HELLO that has each option once. */
 const HELLO_WORDS = 7;
 
 export function redacted(args: readonly Buffer[]): readonly Buffer[] {
@@ -39,7 +39,10 @@ export function redacted(args: readonly Buffer[]): readonly Buffer[] {
   return keeping((place) => !isSecret(place));
 }
 
-/** The version, the names of options, and the client's name. A wrong word may be a password. */
+/**
+ * Which arguments of HELLO may be shown: the version, option names, and the client's name. An unrecognised word may be
+ * a password.
+ */
 function isHarmlessInHello(args: readonly Buffer[], at: number): (place: number) => boolean {
   const kept = new Set<number>();
   if (/^\d$/.test(args[at + 1]?.toString('latin1', 0, 2) ?? '')) kept.add(at + 1);
@@ -53,7 +56,10 @@ function isHarmlessInHello(args: readonly Buffer[], at: number): (place: number)
   return (place) => kept.has(place);
 }
 
-/** All but the words behind AUTH and AUTH2. What follows a wrong word may be a password. */
+/**
+ * Which arguments of MIGRATE may be shown: not those of AUTH and AUTH2, nor any from an unrecognised word on, which may
+ * be a password.
+ */
 function isHarmlessInMigrate(args: readonly Buffer[], at: number): (place: number) => boolean {
   const options = new Set<number>();
   let place = at + MIGRATE_WORDS;

@@ -6,7 +6,7 @@ import type { InfoSection } from './info.ts';
 import type { Buckets } from './latency-histogram.ts';
 import type { Spikes } from './latency-monitor.ts';
 
-/** What is long, and is sent only if a command needs it. */
+/** The long parts of a report, which are sent only if a command needs them. */
 export interface Details {
   readonly commands: InfoSection[1];
   readonly histograms: readonly (readonly [command: string, buckets: Buckets])[];
@@ -39,7 +39,7 @@ const fields = many(
 );
 const figures = many(pair(figure, figure));
 
-/** Undefined if it is none. */
+/** Decodes a report; undefined if it is invalid. */
 export const reportIn = decoderOf(
   record<Report>({
     sections: many(pair(name, fields)),

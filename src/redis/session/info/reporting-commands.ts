@@ -21,8 +21,8 @@ const REPORTING_SUBCOMMANDS: ReadonlyMap<string, string> = new Map([
 const OWN_SECTIONS = ['server', 'persistence', 'replication', 'cluster', 'modules', 'piazza'];
 
 /**
- * What the command needs of the other machines (`report.ts`). Undefined: nothing. The words
- * of a queued command are costly, so its name is looked at first.
+ * Which report the command needs from the other machines (`report.ts`); undefined if none. The name is checked first,
+ * since decoding a queued command's arguments is costly.
  */
 export function reportNeededBy(command: Queued): 'sections' | 'details' | undefined {
   switch (command.spec.name) {
@@ -48,7 +48,10 @@ function reportForInfo(command: Queued): 'sections' | 'details' | undefined {
 const isOwnInfo = (args: readonly Buffer[]): boolean =>
   args.length > 1 && args.slice(1).every((word) => OWN_SECTIONS.some((one) => isWord(word, one)));
 
-/** Holds a command back, and returns true, if it shows or saves what the client's earlier ones do, and these are not answered yet. */
+/**
+ * Holds back a command that reports or saves state until the client's earlier commands are answered. Returns true if it
+ * did.
+ */
 export function awaitsEarlierCommands(
   { connection, transaction }: Client,
   command: Queued,
@@ -59,7 +62,7 @@ export function awaitsEarlierCommands(
   return seesThem && awaitsAnswers(connection, clock);
 }
 
-/** The question that makes another machine do the same. Undefined if the command resets nothing that each keeps for itself. */
+/** The question that repeats a reset at another machine. Undefined if the command resets no per-machine state. */
 export function resetQuestionOf(command: Queued): readonly Buffer[] | undefined {
   const { name } = command.spec;
   if (name === 'config' && isSubcommand(command, 'resetstat')) return [Buffer.from('reset-counts')];

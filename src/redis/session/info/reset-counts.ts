@@ -1,7 +1,7 @@
-/** What `CONFIG RESETSTAT` makes of the counts in INFO. */
+/** Implements `CONFIG RESETSTAT` for counters in INFO, by subtracting their values at the last reset. */
 import type { InfoSection } from './info.ts';
 
-/** These are counted elsewhere, since the start, also for others than INFO. */
+/** The counters that cannot be zeroed, because they run since the start and have other users than INFO. */
 const COUNTS =
   /^(keyspace_|expired_|evicted_|total_(net|connections|commands)_|rejected_|acl_|client_|eventloop_)/;
 
@@ -26,7 +26,7 @@ export class ResetCounts {
     const before = this.#atReset.get(name);
     if (before === undefined) return value;
     if (Number(value) >= before) return Number(value) - before;
-    // It is a sum, and one of the servers has left or restarted.
+    // The counter has fallen: it is a sum over servers, and one of them has left or restarted.
     this.#atReset.set(name, Number(value));
     return 0;
   }

@@ -16,10 +16,13 @@ import type { LogEntry, NumberedLog } from './numbered-log.ts';
 
 const GATHER_MS = 20;
 
-/** Of one log at a time. Logs are rarely so long, and this many may take 8 MB. */
+/**
+ * The maximum number of one log's entries that are sent at a time. Logs are rarely so long, and this many may take 8
+ * MB.
+ */
 const SENT_MAX = 1_024;
 
-/** So an item stays below a megabyte. */
+/** The number of entries per item, which keeps an item below a megabyte. */
 const ENTRIES_AN_ITEM = 100;
 
 export interface SharedLog {
@@ -43,7 +46,7 @@ export class SharedLogs {
     }
   }
 
-  /** For a machine that is met. */
+  /** The items to send to a newly connected machine. */
   get items(): readonly Item[] {
     return [...this.#logs].flatMap(([name, { log }]) =>
       log.next === 0 ? [] : itemsOf(name, log, log.entries),
@@ -82,7 +85,7 @@ export class SharedLogs {
   }
 }
 
-/** At least one, for the floor. */
+/** Encodes entries as items. There is always at least one, to carry the log's floor. */
 function itemsOf(name: string, { floor }: NumberedLog, entries: readonly LogEntry[]): readonly Item[] {
   const sent = entries
     .slice(-SENT_MAX)

@@ -12,11 +12,13 @@ import { NumberedLog } from './numbered-log.ts';
 import { redacted } from './redaction.ts';
 import { isWord } from '../../commands/parse/word.ts';
 
-/** These two limits are those of Redis. */
+/** How many arguments an entry shows, and how much of each, as in Redis. */
 const SHOWN_ARGUMENTS_MAX = 32;
 const SHOWN_BYTES_MAX = 128;
 
-/** Every machine keeps each entry, and a client's name may be as long as any argument. */
+/**
+ * Client names are cut to this length, since every machine keeps each entry, and a name may be as long as any argument.
+ */
 const NAME_BYTES_MAX = 1_024;
 
 const PRESET_COUNT = 10;

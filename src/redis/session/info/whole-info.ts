@@ -1,4 +1,4 @@
-/** What this machine has seen, for the others, and the same together with what they have seen, for clients. */
+/** Builds this machine's report for the other machines, and the INFO for clients that merges the reports of all. */
 import type { SessionDeps } from '../session.ts';
 import { blockingKeysOf, withKeysOnce } from './blocking-keys.ts';
 import { latencyFields } from './command-figures.ts';

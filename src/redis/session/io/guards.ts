@@ -1,4 +1,4 @@
-/** What a process reports of its guards, for `piazza-client doctor`. */
+/** What a process reports about its access protection (logins, TLS, protected mode), for `piazza-client doctor`. */
 import type { Guards } from '../../../common/message/usage.ts';
 import type { ClientTls } from '../../protocol/io/client-tls.ts';
 import type { Accounts } from '../../users/accounts.ts';

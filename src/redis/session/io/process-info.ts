@@ -20,7 +20,7 @@ type Clients = Pick<
   'port' | 'sockets' | 'connectionsMax' | 'accepted' | 'rejected' | 'traffic' | 'dismissals'
 >;
 
-/** Before the server listens. */
+/** The values to report before the server listens. */
 const NO_CLIENTS = {
   port: 0,
   sockets: '',
@@ -56,7 +56,7 @@ export class ProcessInfo {
     this.#known = { ...known, system, runId: randomBytes(20).toString('hex') };
   }
 
-  /** `leftOut` does not count. */
+  /** `leftOut` is the share of other servers, which is subtracted from connections and traffic. */
   facts(server: Clients | undefined, commandsProcessed: number, leftOut = NO_SHARE): ProcessFacts {
     const {
       port,

@@ -1,4 +1,4 @@
-/** One client that has said `CLIENT TRACKING ON`: its options, and which of its commands they make tracked. */
+/** A client that has sent `CLIENT TRACKING ON`: its options, and which of its commands are tracked. */
 import { fault } from '../../../common/fault.ts';
 import type { Key } from '../../../common/ids.ts';
 import { scaledToMemory } from '../../../common/memory-limit.ts';
@@ -20,10 +20,10 @@ const PREFIX_BYTES_MAX = 256 << 20;
 const mayRead = (spec: CommandSpec): boolean => spec.kind === 'read' || isScript(spec);
 
 export class Follower {
-  /** Undefined until it has been set. */
+  /** Undefined before the first call of `set`. */
   mode: TrackingMode | undefined;
   isNoLoop = false;
-  /** The number of its last command that has had to wait. */
+  /** The number of the client's last command that blocked. */
   lastBlocked = 0;
   readonly prefixes = new Prefixes();
   readonly outbox: Outbox;
@@ -32,7 +32,7 @@ export class Follower {
   #isInExec = false;
   /** The commands of an open transaction that may read. */
   #queued: (readonly [CommandSpec, readonly Buffer[]])[] | undefined;
-  /** For `bcast`: the changed keys that it has not been told of yet, by their prefixes. */
+  /** In `bcast` mode, the changed keys that the client has not been told of yet, by prefix. */
   #changed = new KeyMap<KeyMap<true>, string>();
 
   constructor(client: Client) {
@@ -65,8 +65,8 @@ export class Follower {
   }
 
   /**
-   * To be called for each command. If its reply may hold values that the client caches, returns what gives the keys that it names.
-   * In a transaction, all values come with the reply to EXEC.
+   * To be called for each command. If the client may cache values from its reply, returns a function that gives the
+   * keys it names. In a transaction, all values come with the reply to EXEC.
    */
   take(spec: CommandSpec, args: readonly Buffer[]): (() => readonly Key[]) | undefined {
     const { name } = spec;
@@ -89,7 +89,7 @@ export class Follower {
     };
   }
 
-  /** The client has no transaction. It may have had a MULTI or an EXEC that was refused. */
+  /** Notes that the client is in no transaction, since a MULTI or EXEC that `take` saw may have been refused. */
   leaveTransaction(): void {
     this.#queued = undefined;
   }
@@ -98,7 +98,9 @@ export class Follower {
     return this.mode === 'all' || this.mode === 'bcast' || (this.mode === 'optin') === this.#isNextSpecial;
   }
 
-  /** For `bcast`. Returns whether the key has one of its prefixes. */
+  /**
+   * In `bcast` mode, queues a changed key for invalidation. Returns whether it matches one of the client's prefixes.
+   */
   gather(key: Key): boolean {
     const prefixes = this.prefixes.matching(key);
     for (const prefix of prefixes) {
@@ -110,15 +112,19 @@ export class Follower {
   }
 
   /**
-   * The client's command with this number has run. What others wrote before it is told now, so that `spare` cannot drop it. Only the
-   * write that serves a blocked command counts as one with that command, as in Redis.
+   * Notes that the client's command with this number has run. Earlier writes of other clients are reported now, so that
+   * `spare` cannot drop them. As in Redis, the exception is the write that serves a blocked command, which counts as
+   * part of that command.
    */
   ran(number: number): void {
     if (this.isNoLoop && number !== this.lastBlocked) this.send();
     this.outbox.ran(number);
   }
 
-  /** For `bcast` with NOLOOP: the client has written the key. Of the writes of one command, Redis regards only the last. */
+  /**
+   * In `bcast` mode with NOLOOP, drops the invalidation of a key that the client itself wrote. Redis regards only the
+   * last write within one command.
+   */
   spare(key: Key): void {
     for (const prefix of this.prefixes.matching(key)) {
       const keys = this.#changed.get(prefix);
@@ -137,12 +143,12 @@ export class Follower {
     this.outbox.send();
   }
 
-  /** For CLIENT LIST. */
+  /** The tracking flags for CLIENT LIST. */
   get letters(): string {
     return `t${this.outbox.isBroken ? 'R' : ''}${this.mode === 'bcast' ? 'B' : ''}`;
   }
 
-  /** For CLIENT TRACKINGINFO. */
+  /** The flags for CLIENT TRACKINGINFO. */
   get flags(): readonly string[] {
     const { mode = 'all' } = this;
     const isSpecial = this.#isNextSpecial && (mode === 'optin' || mode === 'optout');

@@ -1,4 +1,4 @@
-/** The clients of one dispatcher that track, and the subcommands of CLIENT with which they say so. */
+/** A dispatcher's *followers*, the clients that have tracking on, and the CLIENT subcommands that control tracking. */
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -13,15 +13,15 @@ type Identified = Pick<Client, 'id'>;
 
 export class Followers {
   remoteTargetOf: (id: number) => RemoteTarget | undefined = () => undefined;
-  /** Those that are told of all keys with their prefixes. */
+  /** The followers in BCAST mode, which are told of all keys with their prefixes. */
   readonly broadcast = new Set<Follower>();
-  /** By the client's id. */
+  /** All followers, by client id. */
   readonly #all = new Map<number, Follower>();
-  /** Those whose messages go to another connection, by its id. */
+  /** The followers that redirect their invalidations, by the id of the target. */
   readonly #byTarget = new Map<number, Set<Follower>>();
   readonly #onCount: (count: number) => void;
 
-  /** `onCount` hears how many there are, whenever that may have changed. */
+  /** `onCount` is called with the number of followers whenever it may have changed. */
   constructor(onCount: (count: number) => void) {
     this.#onCount = onCount;
   }
@@ -30,7 +30,7 @@ export class Followers {
     return this.#all.size;
   }
 
-  /** How many different prefixes they have. */
+  /** The number of distinct BCAST prefixes. */
   get prefixes(): number {
     const prefixes = new KeyMap<true, string>();
     for (const follower of this.broadcast)
@@ -82,13 +82,13 @@ export class Followers {
     return descriptionOf(this.#all.get(id));
   }
 
-  /** For a connection that has closed or was reset. */
+  /** Forgets a connection that has closed or was reset. */
   forget(client: Identified): void {
     this.#remove(client);
     this.loseTarget(client.id);
   }
 
-  /** This client gets no more messages for others. Returns those others. */
+  /** Removes a client as a redirect target. Returns the followers that redirected to it. */
   loseTarget(id: number): readonly Follower[] {
     const followers = [...(this.#byTarget.get(id) ?? [])];
     for (const { outbox } of followers) outbox.target = undefined;

@@ -17,9 +17,9 @@ import type { Listener } from '../../pubsub/channels.ts';
 /** A client's connection. */
 export interface Client extends Listener {
   readonly id: number;
-  /** It is sent nothing more. */
+  /** Whether the connection is closing, and so gets no more messages. */
   readonly isClosing: boolean;
-  /** That of the command in hand, if it has one. */
+  /** The mark of the current command, if it has one (`common/mark.ts`). */
   mark?: Mark | undefined;
   /** The number of the first answer that is not written yet. */
   readonly firstUnwritten: number;
@@ -30,18 +30,18 @@ export interface Client extends Listener {
 /** A client of another machine that gets the messages (`redirects.ts`). */
 export interface RemoteTarget {
   readonly id: number;
-  /** Undefined: all keys. */
+  /** Invalidates these keys, or all keys if `names` is undefined. */
   invalidate(names: Reply): void;
 }
 
 export type Target = Client | RemoteTarget;
 
-/** The keys of a message. Undefined: all. */
+/** The keys of an invalidation; undefined means all keys. */
 export type Names = readonly Buffer[] | undefined;
 
 interface Command {
   readonly number: number;
-  /** Its first place among the answers. */
+  /** The number of the command's first answer. */
   readonly answer: number;
 }
 
@@ -64,7 +64,7 @@ export class Outbox {
   isBroken = false;
   readonly #client: Client;
   #messages: Names[] = [];
-  /** The client's commands behind the last one that has run. */
+  /** The client's commands that come after the last one known to have run. */
   readonly #commands = new Deque<Command>();
   /** The last answer to a read whose slave does not report when it runs. */
   #unreportedRead = NOWHERE;
@@ -105,7 +105,7 @@ export class Outbox {
     else redirectTo(target, messages);
   }
 
-  /** The client hears of each message that it misses. */
+  /** Sends the client one `tracking-redir-broken` for each invalidation that it misses. */
   #sendBroken(count: number): void {
     this.isBroken = true;
     if (this.#client.protocol === 2) return;

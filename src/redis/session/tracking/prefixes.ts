@@ -1,8 +1,8 @@
 /**
- * The beginnings of the keys of which a client in BCAST mode is told.
+ * The key prefixes of a client in BCAST mode.
  *
- * Invariant: they are sorted, and none begins with another. So only a text's neighbours can overlap with it. The empty prefix,
- * which a client gets by naming none, may stand beside them.
+ * Invariant: the prefixes are sorted, and none begins with another. So only a text's neighbours can overlap with it.
+ * The empty prefix, which a client gets by naming none, is kept separately and may coexist with them.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import type { Failure } from '../../../common/reply.ts';
@@ -23,14 +23,14 @@ export class Prefixes {
     return this.#hasEmpty ? ['', ...this.#sorted] : this.#sorted;
   }
 
-  /** Those with which the key begins. */
+  /** The prefixes with which the key begins. */
   matching(key: string): readonly string[] {
     const before = this.#sorted[this.#placeOf(key) - 1];
     const found = before !== undefined && key.startsWith(before) ? [before] : [];
     return this.#hasEmpty ? ['', ...found] : found;
   }
 
-  /** Adds all of them, or none and returns the error for the first that overlaps with another. */
+  /** Adds all the prefixes. If any overlaps with another, adds none and returns the error for the first. */
   add(given: readonly string[]): Failure | undefined {
     const failure = this.#overlapIn(given);
     if (failure !== undefined) return failure;
@@ -52,13 +52,13 @@ export class Prefixes {
     return undefined;
   }
 
-  /** The first one that overlaps with this text. */
+  /** The first prefix that overlaps with this text. */
   #overlapping(text: string): string | undefined {
     const behind = this.#sorted[this.#placeOf(text)];
     return this.matching(text)[0] ?? (behind?.startsWith(text) === true ? behind : undefined);
   }
 
-  /** How many do not come after this text. */
+  /** The number of prefixes that sort at or before this text. */
   #placeOf(text: string): number {
     noteProgress();
     let from = 0;
@@ -72,7 +72,10 @@ export class Prefixes {
   }
 }
 
-/** The index of the first that overlaps with another. Once sorted, all that begin with a prefix follow it directly. */
+/**
+ * The index of the first prefix that overlaps with another. In sorted order, all extensions of a prefix follow it
+ * directly.
+ */
 function firstOverlappingIn(prefixes: readonly string[]): number {
   const sorted = prefixes.map((text, index) => ({ text, index })).sort((a, b) => inOrder(a.text, b.text));
   let first = Infinity;

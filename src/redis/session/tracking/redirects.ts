@@ -22,7 +22,7 @@ export class Redirects {
   readonly #tracking: Tracking;
   /** Clients of other machines that were named as targets here, until they close. */
   readonly #theirs = new Map<number, RemoteTarget & { readonly machine: string }>();
-  /** Clients of this machine, with the machines at which they were named. */
+  /** This machine's clients that are targets, each with the machines that redirect to it. */
   readonly #ours = new Map<number, { readonly session: Session; readonly machines: Set<string> }>();
 
   constructor(machines: Machines, tracking: Tracking) {
@@ -34,12 +34,12 @@ export class Redirects {
     return this.#theirs.get(id);
   }
 
-  /** That machine has said that it has this client. */
+  /** Records that `machine` has the target with this id. */
   found(id: number, machine: string): void {
     this.#theirs.set(id, { id, machine, invalidate: (names) => this.#send(id, machine, names) });
   }
 
-  /** That machine will send invalidations for this client. */
+  /** Records that `machine` will send invalidations to this client. */
   named(session: Session, machine: string): void {
     const machines = this.#ours.get(session.id)?.machines ?? new Set();
     this.#ours.set(session.id, { session, machines: machines.add(machine) });
@@ -64,7 +64,7 @@ export class Redirects {
       if (machines.has(machine)) session.closeAfterReplies();
   }
 
-  /** Over a congested link, the short message goes that says to forget everything. */
+  /** Sends an invalidation. Over a congested link it invalidates all keys, which is a shorter message. */
   #send(id: number, machine: string, names: Reply): void {
     const value = encodeReply(this.#machines.isCongested(machine) ? undefined : names, 2);
     this.#machines.tell(machine, { ...itemOf('invalidate', `${id}`), value });

@@ -5,11 +5,14 @@
 import type { Key, Slot } from '../../../common/ids.ts';
 import { slotOf } from '../../../common/slot.ts';
 
-/** Times are the numbers of commands (`common/mark.ts`): that of the latest when the report came. */
+/**
+ * The last reported change in a slot. Time is measured by the number of the latest command (`common/mark.ts`) when a
+ * report arrived.
+ */
 interface LastChange {
   source: string;
   at: number;
-  /** Of the last one from another source. */
+  /** The time of the last change from a different source. */
   otherAt: number;
 }
 

@@ -6,10 +6,10 @@ import { KeyMap } from '../../../common/util/key-map.ts';
 /** The default of `tracking-table-max-keys`. */
 export const TRACKED_MAX = 1_000_000;
 
-/** Whatever that setting says, the table takes about so much memory at most. */
+/** The table's approximate memory limit, whatever `tracking-table-max-keys` says. */
 const BYTES_MAX = 512 << 20;
 
-/** What a key takes besides its name, and each of its readers. */
+/** The memory overhead of a key, and of each of its readers. */
 const KEY_BYTES = 200;
 const READER_BYTES = 24;
 
@@ -17,14 +17,14 @@ const NOBODY: ReadonlySet<number> = new Set();
 
 export class TrackedKeys {
   keysMax = TRACKED_MAX;
-  /** The ids of clients. */
+  /** The ids of the clients that have read each key. */
   #readers = new KeyMap<Set<number>>();
-  /** It is kept, since a new one would first have to pass all keys that were removed. */
+  /** An iterator at the oldest key. It is reused, since a new one would first have to skip all removed keys. */
   #oldest: Iterator<Key, undefined> | undefined;
-  /** How many keys were added since it last moved. */
+  /** How many keys were added since `#oldest` last advanced. */
   #addedSince = 0;
   #bytes = 0;
-  /** The readers of all keys. */
+  /** The total number of readers over all keys. */
   items = 0;
 
   get size(): number {
@@ -63,7 +63,7 @@ export class TrackedKeys {
   }
 
   #add(key: Key): Set<number> {
-    // An iterator that rests keeps the earlier forms of its map in memory.
+    // An idle iterator keeps the map's old hash tables in memory, so drop it.
     if ((this.#addedSince += 1) > this.size) this.#oldest = undefined;
     const readers = new Set<number>();
     this.#readers.set(key, readers);

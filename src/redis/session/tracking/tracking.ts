@@ -21,9 +21,9 @@ import type { Client, Names } from './outbox.ts';
 import { Sources } from './sources.ts';
 import { TrackedKeys } from './tracked-keys.ts';
 
-/** What the slave or the gateway does for it. */
+/** What tracking needs from the slave or the gateway. */
 export interface TrackingHost {
-  /** Its name in marks. Undefined while there may be slaves that know no marks. */
+  /** This server's name in marks. Undefined while there may be slaves that do not support marks. */
   name(): string | undefined;
   /** A client has begun or ceased to track. */
   listen(): void;
@@ -39,7 +39,7 @@ export interface Origin {
 
 export const HERE: Origin = { source: '', areFollowersRead: true };
 
-/** Everybody's writes are, and the reads of a client that tracks. */
+/** Whether a command gets a mark: all writes do, and so do the reads of a client that tracks. */
 const isMarked = ({ kind, name }: CommandSpec, follower: Follower | undefined): boolean =>
   kind === 'write' || name === 'exec' || (follower !== undefined && kind === 'read');
 
@@ -52,7 +52,7 @@ export class Tracking {
   });
   readonly #table = new TrackedKeys();
   readonly #sources = new Sources();
-  /** Those that have messages to send. */
+  /** The followers that have invalidations to send. */
   readonly #told = new Set<Follower>();
   /** The number of the latest command. */
   #commands = 0;
@@ -62,7 +62,7 @@ export class Tracking {
     return this.followers.size > 0;
   }
 
-  /** For INFO: the tracked keys, those who have read them, and the beginnings of keys that clients want to hear of. */
+  /** The numbers of tracked keys, of their readers, and of BCAST prefixes, for INFO. */
   get totals(): { readonly keys: number; readonly items: number; readonly prefixes: number } {
     return { keys: this.#table.size, items: this.#table.items, prefixes: this.followers.prefixes };
   }
@@ -73,7 +73,10 @@ export class Tracking {
     this.#evict();
   }
 
-  /** Called for each command before it runs. Returns its mark, if it gets one. `isByName`: it is to get none. */
+  /**
+   * Called for each command before it runs. Returns its mark, if any. With `isByName` it gets none, and the keys that
+   * it names are tracked.
+   */
   notice(client: Client, spec: CommandSpec, args: readonly Buffer[], isByName = false): Mark | undefined {
     this.#evict();
     const number = (this.#commands += 1);
@@ -86,7 +89,8 @@ export class Tracking {
       this.#noteNamed(client.id, named);
       return undefined;
     }
-    // A flush is no single command at a slave. Its client sends nothing until it is answered.
+    // A flush is not a single command at a slave, so it counts as run now. Its client sends nothing until it is
+    // answered.
     if (isFlush(spec)) follower?.outbox.ran(number);
     return isMarked(spec, follower) ? markOf({ server, client: client.id, number, isTracked }) : undefined;
   }
@@ -95,7 +99,7 @@ export class Tracking {
     for (const key of named?.() ?? []) this.#note(id, key);
   }
 
-  /** Takes what a slave reports. */
+  /** Handles the reads and changes that a slave reports. */
   changed(changes: readonly KeyChange[], origin = HERE): void {
     const server = this.host.name();
     let mark: Mark | undefined;
@@ -122,13 +126,13 @@ export class Tracking {
     this.#send();
   }
 
-  /** For when changes may have been missed: tells all clients to forget everything. */
+  /** Tells all clients to drop their caches, because changes may have been missed. */
   forgetAll(): void {
     this.#forgetAll();
     this.#send();
   }
 
-  /** The client of another machine is gone, and messages for it may have been lost. */
+  /** Handles the loss of a redirect target at another machine. Invalidations for it may have been lost. */
   loseTarget(id: number): void {
     for (const follower of this.followers.loseTarget(id)) this.#tell(follower, undefined);
     this.#send();
@@ -172,13 +176,16 @@ export class Tracking {
   #invalidate(key: Key, spared?: Follower): void {
     for (const id of this.#table.take(key)) {
       const follower = this.followers.get(id);
-      // Who has gone over to `bcast` is told of keys with its prefixes only.
+      // A client that has since switched to `bcast` is told only of keys with its prefixes.
       if (follower !== undefined && follower !== spared && follower.mode !== 'bcast')
         this.#tell(follower, [bytesOf(key)]);
     }
   }
 
-  /** Only between commands: the reply to a read must have its place before a message can follow it. */
+  /**
+   * Evicts keys beyond the limit. Call it only between commands: a read's reply must be queued before an invalidation
+   * can follow it.
+   */
   #evict(): void {
     for (let key = this.#table.surplus(); key !== undefined; key = this.#table.surplus()) {
       noteProgress();

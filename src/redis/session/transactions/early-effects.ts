@@ -34,7 +34,10 @@ export interface EarlyDeps {
   replyTo(command: Queued): Reply;
 }
 
-/** Other clients see these settings meanwhile, so none is among them whose effects last, such as `maxmemory`. */
+/**
+ * The settings that are applied early. Other clients see them meanwhile, so none has lasting effects, as `maxmemory`
+ * would.
+ */
 const ON_KEYS =
   /^(notify-keyspace-events|busy-reply-threshold|lua-time-limit|\w+-max-(listpack|ziplist|intset)-\w+)$/;
 
@@ -50,16 +53,16 @@ function commandWith(name: string, ...words: readonly string[]): Queued {
 }
 
 export class EarlyEffects {
-  /** Of the commands that have run already, by their places. */
+  /** The replies of the commands that ran early, by position in the transaction. */
   readonly replies = new Map<number, Reply>();
   readonly #deps: EarlyDeps;
   readonly #plan: ExecPlan;
   /** Only the owner knows what a script reads, and it reports all reads of a transaction or none. Other keys are tracked by name. */
   readonly #hasScripts: boolean;
   readonly #subscriptions = new Map<number, EarlySubscription>();
-  /** The kinds and names of these. A message must be kept only once. */
+  /** The kinds and names of the early subscriptions, so that no message is buffered twice. */
   readonly #listened = new Set<string>();
-  /** The commands that take the others back, the last one first. */
+  /** The commands that undo the early effects, in reverse order. */
   readonly #undoing: Queued[] = [];
 
   constructor(plan: ExecPlan, deps: EarlyDeps) {
@@ -68,19 +71,22 @@ export class EarlyEffects {
     this.#hasScripts = plan.all.some(({ spec }) => isScript(spec));
   }
 
-  /** To be called before EXEC is deferred. `isWatching`: it may well not run, so no other client should notice anything. */
+  /**
+   * To be called before EXEC is deferred. With `isWatching` the transaction may well not run, so no other client should
+   * notice anything.
+   */
   begin(isWatching: boolean): void {
     if (!isWatching) this.#configure();
     this.#track();
     this.#subscribe();
   }
 
-  /** Whether other servers must hear of any before the transaction runs. */
+  /** Whether other servers must learn of an early effect before the transaction runs. */
   get areShared(): boolean {
     return this.#subscriptions.size > 0 || this.#undoing.length > 0;
   }
 
-  /** The command at this place has had its turn. */
+  /** Ends the early subscription of the command at this position, once that command has had its turn. */
   passed(place: number, hasRun: boolean): void {
     const subscription = this.#subscriptions.get(place);
     if (subscription === undefined) return;
@@ -89,7 +95,7 @@ export class EarlyEffects {
     if (hasRun) subscription.handOver();
   }
 
-  /** The transaction has not run. */
+  /** Undoes the early effects, because the transaction did not run. */
   takeBack(): void {
     for (const place of [...this.#subscriptions.keys()]) this.passed(place, false);
     for (const command of this.#undoing) this.#deps.replyTo(command);
@@ -110,7 +116,10 @@ export class EarlyEffects {
     if (undoing !== undefined && !(reply instanceof Failure)) this.#undoing.unshift(undoing);
   }
 
-  /** The owner has one value for the whole transaction: that at its first command on keys. */
+  /**
+   * Applies the CONFIG SETs that precede the first command on keys. The owner uses those values for the whole
+   * transaction.
+   */
   #configure(): void {
     const { settings } = this.#deps;
     for (const [place, name, command] of this.#keyless(this.#plan.sources.findIndex(isAtOwner))) {
@@ -119,13 +128,13 @@ export class EarlyEffects {
         .slice(2)
         .flatMap((word, at) => (at % 2 === 0 ? textOf(word).toLowerCase() : []));
       if (name !== 'config|set' || !names.every((one) => ON_KEYS.test(one))) return;
-      // Until the events are set, all are sent, and no CONFIG SET could bring that back.
+      // Unset `notify-keyspace-events` sends all events, and no CONFIG SET could restore that state to undo the change.
       if (settings.wantedEvents === undefined && names.includes('notify-keyspace-events')) return;
       this.#runEarly(place, command, commandWith('config', 'set', ...settings.matching(names).flat()));
     }
   }
 
-  /** Tracking hears of the commands on keys again, from where it has begun or has been told what to cache. */
+  /** Runs CLIENT TRACKING ON and CLIENT CACHING early, and reports the later commands on keys to tracking again. */
   #track(): void {
     const { all, sources } = this.#plan;
     let next: number | undefined;
@@ -148,7 +157,7 @@ export class EarlyEffects {
     const { connection } = this.#deps;
     const mark = this.#notice(commandWith('exec'));
     if (mark === undefined) return;
-    // The reads in front of those commands may be tracked, too.
+    // Reads before the CLIENT TRACKING or CACHING may be tracked, too.
     const wasTracked = connection.mark !== undefined && isTracked(connection.mark);
     connection.mark = wasTracked ? markOf({ ...markedBy(mark), isTracked: true }) : mark;
   }

@@ -33,7 +33,7 @@ import { isOnKeys, type Queued } from './transaction.ts';
 export type Source =
   /** The owner's reply with this index. */
   | { readonly kind: 'owner'; readonly index: number }
-  /** It runs at the client's server, when the owner has answered. */
+  /** The command runs at the client's server, after the owner has answered. */
   | { readonly kind: 'here' }
   | { readonly kind: 'known'; readonly reply: Reply };
 
@@ -50,11 +50,11 @@ const HERE: Source = { kind: 'here' };
 
 export class ExecPlan {
   readonly all: readonly Queued[];
-  /** One for each command. */
+  /** The source of each command's reply. */
   readonly sources: Source[] = [];
   readonly forOwner: Queued[] = [];
   ownersProtocol: Protocol = 2;
-  /** The client's, after the commands so far. */
+  /** The client's version of RESP after the commands so far. */
   protocol: Protocol;
   readonly #known: Known;
   #user: User | undefined;
@@ -77,7 +77,10 @@ export class ExecPlan {
     }
   }
 
-  /** The texts that are in the script cache afterwards, although the cache has been flushed since the owner has run them. */
+  /**
+   * The scripts that follow a SCRIPT FLUSH in the transaction. They must be cached again, since the flush runs after
+   * the owner has run them.
+   */
   get textsBehindFlush(): Iterable<Buffer> {
     return this.#isFlushed ? this.#texts.values() : [];
   }

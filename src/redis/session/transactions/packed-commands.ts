@@ -20,7 +20,7 @@ import type { CommandSpec } from '../../commands/registry.ts';
 const HEAD_BYTES = 2 + 4;
 const LENGTH_BYTES = 4;
 
-/** Commands share buffers. These begin small, since most transactions are. */
+/** The sizes of the buffers that commands share. They start small, since most transactions are. */
 const ROOM_BYTES_MIN = 256;
 const ROOM_BYTES_MAX = 1 << 20;
 
@@ -48,7 +48,7 @@ export class Packed implements Part, ByteRange {
     return this.bytes.readUInt16BE(this.from);
   }
 
-  /** They are cut out anew each time. */
+  /** The arguments, which are sliced from the buffer again at every access. */
   get args(): readonly Buffer[] {
     return wordsAt(this);
   }
@@ -61,7 +61,7 @@ export class Packer {
   #room = EMPTY;
   #at = 0;
 
-  /** The same command. It does not keep the buffers in memory in which its words were. */
+  /** Packs a command. The result does not keep the original argument buffers alive. */
   pack(command: Part): Packed {
     if (command instanceof Packed) return command;
     const { spec, args, database = 0 } = command;
@@ -114,7 +114,9 @@ export interface Unpacked {
   readonly words: readonly (Buffer | string)[];
 }
 
-/** The same in as few pieces as possible, for commands that lie far apart, or are not checked. */
+/**
+ * Like `piecesOf`, but copies into as few pieces as possible. For commands that are scattered in memory, or unchecked.
+ */
 export function packedPieces(commands: readonly (Packed | Unpacked)[]): readonly Buffer[] {
   const bytes = Buffer.alloc(commands.reduce((sum, command) => sum + lengthOf(command), 0));
   let at = 0;
@@ -142,7 +144,7 @@ function putUnpacked(bytes: Buffer, from: number, { database, words }: Unpacked)
   return at;
 }
 
-/** The commands in such pieces. Undefined if they are invalid. */
+/** Decodes and checks the commands in packed pieces. Undefined if any is invalid. */
 export function commandsIn(pieces: readonly Buffer[]): readonly Part[] | undefined {
   const bytes = pieces.length > 1 ? joined(pieces) : (pieces[0] ?? EMPTY);
   const commands: Part[] = [];
@@ -158,10 +160,10 @@ export function commandsIn(pieces: readonly Buffer[]): readonly Part[] | undefin
   return commands;
 }
 
-/** A command of which nothing is known yet. */
+/** A decoded command that has not been checked yet. */
 export type Unchecked = Required<Pick<Part, 'args' | 'database'>>;
 
-/** The same for whoever checks them one by one. Undefined if the last one is not whole. */
+/** Like `commandsIn`, for callers that check each command themselves. Undefined if the last command is truncated. */
 export function uncheckedIn(pieces: readonly Buffer[]): readonly Unchecked[] | undefined {
   const bytes = pieces.length > 1 ? joined(pieces) : (pieces[0] ?? EMPTY);
   const commands: Unchecked[] = [];
@@ -174,7 +176,7 @@ export function uncheckedIn(pieces: readonly Buffer[]): readonly Unchecked[] | u
   return commands;
 }
 
-/** Where the command ends that begins here. Behind the buffer: it is not whole. */
+/** The end of the command that begins at `from`. A result beyond the buffer means that it is truncated. */
 function endOf(bytes: Buffer, from: number): number {
   let at = from + HEAD_BYTES;
   if (at > bytes.length) return at;

@@ -16,7 +16,7 @@ import { noLongerAllowed } from './exec-errors.ts';
 import { needsSteps, StepwiseExec } from './stepwise-exec.ts';
 import type { OwnerStep, Queued, Step } from './transaction.ts';
 
-/** What it uses of `dispatcher.ts`. */
+/** What this file needs from `dispatcher.ts`. */
 interface QueueingDeps<C> {
   readonly subscribers: Subscribers;
   /** The clients of other machines. */
@@ -51,7 +51,8 @@ export class Queueing<C extends Client> {
 
   #holdsSteps(client: C): boolean {
     const { connection, transaction } = client;
-    // A message waits for the answers to the client's earlier commands, and none come for a client that has left.
+    // Wait before the transaction runs: its messages would wait for earlier answers, which never come if the client
+    // leaves.
     const publishes = transaction.queued.some(({ spec }) => isPublish(spec));
     if (publishes && awaitsAnswers(connection, this.#options.clock)) return true;
     return transaction.queued.some(
@@ -118,7 +119,7 @@ export class Queueing<C extends Client> {
     }).start();
   }
 
-  /** The commands before it may have changed what the user may do. */
+  /** Runs a queued command. Permissions are checked again, since earlier commands may have changed them. */
   #runQueued(client: C, { spec, args, database = 0 }: Queued): void {
     const { connection } = client;
     const place = { database, databases: this.#role.databases() };
@@ -135,7 +136,7 @@ export class Queueing<C extends Client> {
     return others?.finishOf(client.connection, all, finish) ?? finish;
   }
 
-  /** The first keys that a script asks for whose command names none (protocol, L6). */
+  /** The keys of a queued script. If it names none, these are the first keys that it uses (protocol, L6). */
   #keysWithin({ connection: { database, user } }: C, command: Queued): readonly Key[] | undefined {
     if (!isScript(command.spec)) return undefined;
     const writeSet = new WriteSet(
@@ -146,14 +147,16 @@ export class Queueing<C extends Client> {
     return this.#options.scripts.keysOf(command, writeSet);
   }
 
-  /** The database that a SELECT names, if there is such a one. */
+  /** The database that a SELECT names; undefined for other commands, or an invalid number. */
   #selectedBy({ spec, args: [, argument] }: Queued): number | undefined {
     if (!isSelect({ spec }) || argument === undefined) return undefined;
     const database = databaseFrom(argument, this.#role.databases());
     return database instanceof Failure ? undefined : database;
   }
 
-  /** A transaction that selects a database: only its outcome tells in which one the client's later commands run. */
+  /**
+   * Runs a transaction that contains SELECT. Later commands are held back, since its outcome decides their database.
+   */
   #finishFirst(client: C, step: OwnerStep, finish: Finish): void {
     const { connection } = client;
     connection.holdBack();

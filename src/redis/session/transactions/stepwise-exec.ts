@@ -19,7 +19,7 @@ import { ExecPlan, type Known } from './exec-plan.ts';
 import type { OwnerStep, Queued, Step } from './transaction.ts';
 
 export interface StepwiseDeps extends EarlyDeps, Known {
-  /** These answer, defer or hold back, as for a command of the client. */
+  /** `run` and `send` answer, defer or hold back, as for a command from the client. */
   run(command: Queued): void;
   send(step: OwnerStep): void;
 }
@@ -35,7 +35,7 @@ const STEPWISE: ReadonlySet<string> = new Set(
 /** Commands without keys that only concern their connection. They are not run for one that has ended. */
 const OF_CONNECTION = /^(p?subscribe|client\|tracking)$/;
 
-/** The words of a queued command are costly, so only those of a command with subcommands are looked at. */
+/** Decoding a queued command's arguments is costly, so that is done only for commands with subcommands. */
 const nameIn = (command: Queued): string =>
   command.spec.subcommands === undefined ? command.spec.name : nameOf(command.spec, command.args);
 
@@ -94,7 +94,7 @@ export class StepwiseExec {
     for (const [place, command] of this.#plan.all.entries()) {
       noteProgress();
       const answer = yield* this.#answerTo(command, place, theirs);
-      // Each in the version of RESP that the commands so far have chosen.
+      // Each reply is encoded in the version of RESP that the commands so far have chosen.
       parts.push('raw' in answer ? answer.raw : encodeReply(answer.reply, connection.protocol));
     }
     for (const text of this.#plan.textsBehindFlush) this.#deps.book.note(text);

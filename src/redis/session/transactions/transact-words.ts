@@ -4,8 +4,8 @@
  *     PIAZZA TRANSACT slot │ number of watches, their numbers │ PACKED │ the commands in pieces (`packed-commands.ts`)
  *     PIAZZA WATCH number key …                               the owner remembers the keys' values for this link
  *
- * Below level 4 of the cluster, the watches are followed by the number of words of each command, and these words. A SELECT among
- * them says in which database those after it run; before the first that is 0.
+ * Below feature version 4 of the cluster, the watches are followed by each command's word count and words. A SELECT
+ * among them sets the database of the commands after it; the default is 0.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { DATABASES_MAX, type Slot, SLOTS } from '../../../common/ids.ts';

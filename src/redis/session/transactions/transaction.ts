@@ -24,11 +24,11 @@ import { Watching } from './watching.ts';
 
 export type Queued = Part;
 
-/** A command as it comes. */
+/** An incoming command, before it is queued. */
 interface Taken extends Queued {
-  /** The database that it selects, if it is a SELECT. */
+  /** The database that the command selects, if it is a SELECT. */
   readonly selects?: number | undefined;
-  /** The keys that it needs, if other than those that it names. */
+  /** The keys that the command needs, if they differ from those that it names. */
   readonly keys?: readonly Key[] | undefined;
 }
 
@@ -72,19 +72,25 @@ const COMMAND_BYTES = 64;
 
 export interface TransactionLimits {
   readonly commands: number;
-  /** As they are packed. */
+  /** The maximum size of the packed commands. */
   readonly bytes: number;
   readonly refusal: Failure;
 }
 
-/** Pipelines of redis-py are transactions, and programs load all their data with one. It goes to the owner as one command. */
+/**
+ * The limits are high because redis-py's pipelines are transactions, and programs load all their data with one. A
+ * transaction goes to the owner as one command.
+ */
 export const TRANSACTION_LIMITS: TransactionLimits = {
   commands: 1 << 20,
   bytes: 256 << 20,
   refusal: fault('LIMIT', `a transaction has at most 1048576 commands and 256 MiB ${OR_LESS}`),
 };
 
-/** Below level 4 of the cluster, where each word of a transaction is an argument for its owner. */
+/**
+ * The limits below feature version 4 of the cluster, where each word of a transaction goes to the owner as a separate
+ * argument.
+ */
 export const EARLIER_TRANSACTION_LIMITS: TransactionLimits = {
   commands: 16_384,
   bytes: 17 << 20,
@@ -107,7 +113,7 @@ export class Transaction {
   #commands: Queued[] | undefined;
   #packer = new Packer();
   #bytes = 0;
-  /** Set when it has become too long. Nothing is kept of it then. */
+  /** The error, once the transaction has exceeded its limits. Its commands are then dropped. */
   #tooLong: Failure | undefined;
   #isBroken = false;
   /** The database that a queued command has selected. */
@@ -168,7 +174,7 @@ export class Transaction {
     this.#isBroken = this.#isOpen;
   }
 
-  /** Its EXEC was refused. */
+  /** Ends a transaction whose EXEC was refused. */
   discard(): void {
     this.#clear();
   }
@@ -179,7 +185,7 @@ export class Transaction {
     return theirs;
   }
 
-  /** The client takes keys for watched that may not be, so its EXEC must do nothing. */
+  /** Makes the next EXEC do nothing, because the client's watches may have been lost. */
   loseWatches(): void {
     this.#isWatchLost = this.watching.size > 0;
   }
@@ -286,7 +292,10 @@ export class Transaction {
   }
 }
 
-/** The words of a queued command are costly, so they are looked at only if they can matter. */
+/**
+ * Whether the command runs at the owner. Decoding a queued command's arguments is costly, so that is done only if they
+ * matter.
+ */
 export function isOnKeys(command: Queued): boolean {
   noteProgress();
   const { spec } = command;

@@ -11,7 +11,10 @@ const KEY_BYTES = 128;
 
 export const watchWeightOf = ({ length }: Key): number => KEY_BYTES + length;
 
-/** More keys are refused: if an older one were forgotten instead, a transaction could run although that key has changed. */
+/**
+ * The memory limit for watched keys. More are refused: if an older one were forgotten instead, a transaction could run
+ * although that key has changed.
+ */
 export const watchedBytesMax = (): number => scaledToMemory(256 << 20);
 
 const tooMany = fault(
@@ -23,9 +26,12 @@ interface Watch {
   readonly number: number;
   readonly slot: Slot;
   isRefused: boolean;
-  /** A later WATCH of its keys was answered OK. So it stays their WATCH, also if it is refused. */
+  /**
+   * Whether a later WATCH of the same keys was answered OK on the strength of this one. It then stays their watch, even
+   * if it is refused.
+   */
   isReliedOn: boolean;
-  /** The client needs it no longer. */
+  /** Whether the client no longer needs the watch. */
   hasEnded: boolean;
 }
 
@@ -34,7 +40,7 @@ export class Watching {
   onUnwatched: (slot: Slot, numbers: readonly number[]) => void = () => undefined;
   /** Each watched key, with the first WATCH that named it and was not refused. */
   #byKey = new KeyMap<Watch>();
-  /** Those that the owner has not answered yet. It may still come to keep them. */
+  /** The watches that the owner has not answered yet, and may still register. */
   readonly #unanswered = new Map<number, Watch>();
   #weight = 0;
 
@@ -43,13 +49,14 @@ export class Watching {
     return this.#byKey.size;
   }
 
-  /** Returns whether the owner must be told, under this number. */
+  /** Watches keys. Returns whether the owner must be sent a new watch with this number. */
   add(keys: readonly Key[], number: number, slot: Slot): boolean | Failure {
     const fresh = keys.filter((key) => !this.#watchOf(key));
     const weight = fresh.reduce((sum, key) => sum + watchWeightOf(key), this.#weight);
     if (weight > watchedBytesMax()) return tooMany;
     this.#weight = weight;
-    // A key that is watched already keeps its first WATCH. Another owner would take what it holds now for what it held then.
+    // A key keeps its first WATCH. If it were watched again, a new owner would take the current value for the original
+    // one.
     const unwatched = keys.filter((key) => this.#watchOf(key)?.isRefused !== false);
     if (unwatched.length === 0) {
       for (const watch of keys.map((key) => this.#watchOf(key))) if (watch) watch.isReliedOn = true;
@@ -80,7 +87,7 @@ export class Watching {
     if (watch.hasEnded) this.onUnwatched(watch.slot, [number]);
   }
 
-  /** Returns the numbers for an EXEC, with which the owner forgets them. */
+  /** Removes all watches, and returns their numbers for an EXEC, which also ends them at the owner. */
   take(): readonly number[] {
     return this.#take().map(({ number }) => number);
   }
