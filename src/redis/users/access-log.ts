@@ -23,7 +23,7 @@ export interface Refused {
 interface Entry extends Readonly<Record<'reason' | 'context' | 'object' | 'user' | 'client', string>> {
   readonly count: number;
   readonly id: number;
-  /** When it was first and last refused. */
+  /** The times of the first and the last refusal. */
   readonly firstMs: number;
   readonly nowMs: number;
 }
@@ -34,10 +34,10 @@ const TOGETHER_MS = 60_000;
 /** How many entries are compared with a new one. */
 const COMPARED = 10;
 
-/** A key may have a kilobyte, and other arguments much more. */
+/** Names are cut to this length, since keys and other arguments can be much longer. */
 const OBJECT_BYTES_MAX = 1_024;
 
-/** A client can give itself a name of any length. */
+/** The client's line is cut to this length, since a client can give itself a name of any length. */
 const CLIENT_BYTES_MAX = 4_096;
 
 export class AccessLog {
@@ -45,7 +45,7 @@ export class AccessLog {
   /** `acllog-max-len` */
   entriesMax = 128;
   #nextId = 0;
-  /** At this server since its start, by reason. */
+  /** The number of refusals at this server since its start, by reason. */
   readonly counts = new Map<Refused['reason'], number>();
 
   note(refused: Refused): void {

@@ -4,8 +4,8 @@
  *     connected ─► the user `default`, if it needs no password ─► AUTH ─► another user
  *               └► nobody: may only log in
  *
- * The users come from the coordination server. Clients that are connected when they change keep their user, with its new
- * rules. But whoever came before the cluster's users were heard is let in again by them, or not at all.
+ * The users come from the coordination server. When they change, connected clients keep their user, with its new rules.
+ * But a client that connected before the cluster's users first arrived is authenticated again against them.
  */
 import { hostIn, isLocal } from '../../common/address.ts';
 import { CommandNames, type Renames } from '../commands/command-names.ts';
@@ -26,7 +26,7 @@ import { isOpen, openUsers, type Users, usersFrom } from './users.ts';
 export interface AclClient {
   readonly remoteAddress: string;
   readonly localAddress: string;
-  /** As whom it is logged in. Undefined if it must log in first. */
+  /** The logged-in user; undefined if the client must log in first. */
   user: User | undefined;
 }
 
@@ -36,7 +36,7 @@ export interface Passwords {
   readonly random: (digits: number) => string;
 }
 
-/** What only `piazza-server` can be told. */
+/** The settings that only `piazza-server` has. */
 export interface Directed {
   readonly renames?: Renames | undefined;
   /** `acl-pubsub-default allchannels` */
@@ -49,7 +49,7 @@ export interface AccountsOptions extends Directed {
   readonly isProtected: boolean;
   /** Whether the cluster may have a password: then little is allowed until its users are known. */
   readonly mayHavePassword?: boolean;
-  /** Called when a log-in was refused, with who tried, for people. */
+  /** Called when a login is refused, with a human-readable description of who tried. */
   readonly onRefused?: (who: string) => void;
 }
 
@@ -64,7 +64,10 @@ const protectedMode = new Failure(
 
 const notJoined = new Failure('CLUSTERDOWN this server has not joined its cluster yet');
 
-/** What libraries and probes send when they connect. Subscribers get no message before the users are known. */
+/**
+ * The rules until the users are known: they allow what libraries and probes send on connecting. Subscribers get no
+ * messages meanwhile.
+ */
 const BEFORE_JOINING =
   'user default on nopass -@all +@connection -@admin -@dangerous +info +role +cluster -cluster|getkeysinslot +piazza|status' +
   ' &* +subscribe +psubscribe +ssubscribe +unsubscribe +punsubscribe +sunsubscribe';
@@ -84,9 +87,9 @@ export class Accounts {
   readonly #onRefused: (who: string) => void;
   #users: Users;
   #isKnown = false;
-  /** How often the cluster has told them. */
+  /** How often the cluster has sent its users. */
   #heard = 0;
-  /** Of those who have logged in before that. */
+  /** The credentials of clients that logged in before the cluster's users first arrived. */
   readonly #earlyLogins = new WeakMap<AclClient, Login>();
   /** The hash of the password of this process' own client. */
   #ownPassword: string | undefined;
@@ -112,7 +115,10 @@ export class Accounts {
     return this.#users;
   }
 
-  /** The users by this machine's own files, until the cluster's are heard. Without any, every password is taken for now. */
+  /**
+   * Sets the users from this machine's own files, until the cluster's arrive. Without either, every password is
+   * accepted for now.
+   */
   assume(users: Users): void {
     this.#users = users;
     this.#isKnown = true;
@@ -158,7 +164,7 @@ export class Accounts {
     return this.#isKnown && this.#users.get(DEFAULT_USER)?.isOpen === true;
   }
 
-  /** As whom a client begins. */
+  /** The user of a new connection; undefined if it must log in. */
   firstUserOf(client: Omit<AclClient, 'user'>): User | undefined {
     return this.isOpen && !this.#isKeptOut(client) ? this.#users.get(DEFAULT_USER) : undefined;
   }

@@ -14,7 +14,7 @@ import type { Accounts } from './accounts.ts';
 
 export type UsersChange =
   | SingleChange
-  /** By those in these lines. */
+  /** Replaces all users by those in these lines. */
   | DeclaredLines;
 
 type SingleChange =

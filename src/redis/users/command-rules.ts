@@ -14,7 +14,10 @@ import { powers, powersIn, powersNamed, CATEGORIES } from './powers.ts';
 export const ALL: CommandRules = ['+@all'];
 export const NONE: CommandRules = ['-@all'];
 
-/** Thousands of users have the same few rules, and a leader that evaluates them for each misses its heartbeats. */
+/**
+ * A cache of evaluated rules. Thousands of users share a few, and a leader that evaluated them for each would miss its
+ * heartbeats.
+ */
 const known = new Map<string, ReadonlySet<string>>();
 const KNOWN_MAX = 512;
 const KNOWN_LENGTH_MAX = 4_096;
@@ -28,7 +31,7 @@ export function allowedBy(rules: CommandRules): ReadonlySet<string> {
   return allowed;
 }
 
-/** Whoever may no longer run a command may not run it with the first arguments that were allowed before either. */
+/** Evaluates rules in order. Removing a command also removes its first-argument permissions, such as `select|0`. */
 function evaluated(rules: CommandRules): ReadonlySet<string> {
   const allowed = new Set<string>();
   const firstArguments = new Map<string, string[]>();
@@ -70,11 +73,11 @@ interface Placed {
   readonly place: number;
 }
 
-/** Such rules while more are added. */
+/** Command rules under construction. */
 export class CommandRulesDraft {
-  /** By what they are about: the rule without its sign. */
+  /** The rules by their target, which is the rule without its sign. */
   #rules = new KeyMap<Placed, string>();
-  /** What rules are about that name a subcommand or a first argument, by the command. */
+  /** For each command, the targets that name one of its subcommands or first arguments. */
   #parts = new Map<string, string[]>();
   #places = 0;
 
@@ -97,7 +100,7 @@ export class CommandRulesDraft {
     return undefined;
   }
 
-  /** The same for a rule that is taken as it is. */
+  /** Adds a rule without validating it. */
   append(rule: string): void {
     noteProgress();
     const target = rule.slice(1);
@@ -106,7 +109,7 @@ export class CommandRulesDraft {
     if (target.includes('|')) addTo(this.#parts, commandIn(target), target);
   }
 
-  /** Removes the rules that a new one about this overrules. */
+  /** Removes the rules that a new rule about `target` overrules. */
   #remove(target: string): void {
     if (target === '@all') {
       this.#rules = new KeyMap();
@@ -136,7 +139,10 @@ export class CommandRulesDraft {
   }
 }
 
-/** Earlier versions took a rule about any name that begins so. Their users and configuration files stay valid. */
+/**
+ * Earlier versions accepted a rule for any name with this prefix, and their users and configuration files must stay
+ * valid.
+ */
 const OF_JSON = 'json.';
 
 const isCommand = (name: string): boolean => powers.has(name) || isOfModule(name) || name.startsWith(OF_JSON);
@@ -152,7 +158,7 @@ function troubleWith(rule: string): Trouble | undefined {
   return isFirstArgument(target) ? undefined : 'unknown';
 }
 
-/** Rules from Redis 8 may name these, too. */
+/** Further categories that rules written for Redis 8 may name. */
 const OF_REDIS_8 = 'array bloom cms cuckoo tdigest timeseries topk'.split(' ');
 
 const isCategory = (name: string): boolean => [...CATEGORIES, ...OF_REDIS_8].includes(name);

@@ -9,9 +9,9 @@ import { hasDatabase, type Selector } from './rights.ts';
 
 /** Where a command runs. */
 export interface Place {
-  /** The selected one. */
+  /** The selected database. */
   readonly database: number;
-  /** How many there are; undefined if that is not known. */
+  /** The number of databases; undefined if it is not known. */
   readonly databases: number | undefined;
 }
 
@@ -32,7 +32,10 @@ const ON_DATA = ['@keyspace', '@read', '@write'];
 export const followsAllKeys = (name: string, args: readonly Buffer[]): boolean =>
   name === 'client|tracking' && args.some((word) => isWord(word, 'bcast'));
 
-/** The argument that names a database which the selector lacks, or else the command's name. Undefined if it has all that are used. */
+/**
+ * Undefined if the selector allows all databases that the command uses. Otherwise the argument that names a forbidden
+ * one, or else the command's name.
+ */
 export function lackingOf(
   selector: Selector,
   spec: CommandSpec,
@@ -49,7 +52,7 @@ export function lackingOf(
   return hasDatabasesFor(selector, name, place) ? undefined : name;
 }
 
-/** The same for a command whose arguments make no difference, such as `piazza|snapshot`. */
+/** Whether the selector allows the databases of a command whose arguments do not matter, such as `piazza|snapshot`. */
 export function hasDatabasesFor(selector: Selector, name: string, place: Place): boolean {
   if (ON_ALL_DATABASES.has(name)) return hasAll(selector, place);
   return !ON_SELECTED.has(name) || hasDatabase(selector, place.database);
@@ -58,14 +61,17 @@ export function hasDatabasesFor(selector: Selector, name: string, place: Place):
 const isOnData = ({ keys, categories }: Pick<CommandSpec, 'keys' | 'categories'>): boolean =>
   keys.some((search) => !isNoKey(search)) || categories.some((category) => ON_DATA.includes(category));
 
-/** The numbers rise and are distinct, so the one at the last place tells. */
+/**
+ * Whether the selector allows every database. Its numbers are sorted and distinct, so checking the last position is
+ * enough.
+ */
 function hasAll({ databases }: Selector, place: Place): boolean {
   if (databases === undefined) return true;
   const last = Math.max(1, place.databases ?? Infinity) - 1;
   return databases[last] === last;
 }
 
-/** What is no database is for the command to refuse. */
+/** Whether the argument names a forbidden database. An invalid number is left for the command to refuse. */
 function isLacking(selector: Selector, word: Buffer, { databases = Infinity }: Place): boolean {
   const number = integerOf(word);
   if (typeof number !== 'number' || number < 0 || number >= Math.max(1, databases)) return false;

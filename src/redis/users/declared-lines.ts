@@ -1,8 +1,8 @@
 /**
  * The lines of a users file or of a `redis.conf`, as a server declares them (protocol, S4).
  *
- * A leader of any version takes other `lines` for an edited file, and then ends the changes of run time. So an unchanged file
- * must give the same `lines` in every version.
+ * A leader of any version treats different `lines` as an edited file, and then discards the changes made at run time.
+ * So an unchanged file must give the same `lines` in every version.
  */
 import type { DeclaredLines } from '../../common/message/servers.ts';
 
@@ -12,5 +12,5 @@ export const declaredLinesOf = (lines: readonly string[], fullLines: readonly st
   ...(fullLines.some((line, at) => line !== lines[at]) && { fullLines }),
 });
 
-/** Those that come into force. */
+/** The lines that take effect. */
 export const fullLinesOf = ({ lines, fullLines }: DeclaredLines): readonly string[] => fullLines ?? lines;

@@ -5,7 +5,7 @@ import { CommandRulesDraft } from './command-rules.ts';
 import type { KeyPattern, Rules, Selector } from './rights.ts';
 
 export class SelectorDraft {
-  /** By their globs. */
+  /** The key and channel patterns, by glob. */
   #keys = new KeyMap<KeyPattern, string>();
   #channels = new KeyMap<string, string>();
   commands: CommandRulesDraft;

@@ -11,7 +11,8 @@
  *      that keep an old password do it all day, often beside others with the same address.
  *   2. How long an attempt waits follows from earlier attempts alone, and never from its own password. So neither the
  *      time nor who is let in first says anything about a password before its turn has come.
- *   3. Each guess that could be right counts. If the user gets other passwords, or is turned on, every guess could.
+ *   3. Each guess that could be right counts. If the user's passwords change, or it is turned on, old guesses count
+ *      again.
  *
  * A connection makes one guess in each wait. How many connections a machine may have is decided in `protocol/places.ts`.
  *
@@ -27,12 +28,12 @@ const FORGET_MS = 60_000;
 const STEP_MS = 1_000;
 const WAIT_MS_MAX = 16_000;
 
-/** More machines than this at a time are not told apart: the one that was quiet for longest is forgotten. */
+/** The maximum number of hosts tracked. The one that has been quiet longest is forgotten first. */
 const HOSTS_MAX = 10_000;
 
 /**
- * So many wrong guesses are remembered, of all machines together, for 3 MB at most. Thousands of containers may have an old
- * password each. One that is forgotten counts as new.
+ * The maximum number of wrong guesses remembered over all hosts, which take at most 3 MB. Thousands of containers may
+ * each have an old password. A forgotten guess counts as new.
  */
 const GUESSES_MAX = 20_000;
 
@@ -52,9 +53,9 @@ export interface Guess {
 export class LoginBrake {
   readonly #hash: Hash;
   readonly #salt: string;
-  /** The host that failed last comes last. */
+  /** The failures by host, most recent last. */
   readonly #failures = new Map<string, Failures>();
-  /** Salted hashes of wrong guesses. The one that was made last comes last. */
+  /** Salted hashes of wrong guesses, most recent last. */
   readonly #wrong = new Set<string>();
 
   /** `salt`: a secret, so that nobody can tell passwords from what is remembered. */
@@ -81,7 +82,7 @@ export class LoginBrake {
     return Math.min(fullMs, Math.max(0, fullMs - sinceMs));
   }
 
-  /** Whether this has been wrong before. It is remembered. */
+  /** Remembers a wrong guess, and returns whether it was made before. */
   #isRepeated({ name, hash, rules }: Guess): boolean {
     const mark = this.#hash(JSON.stringify([this.#salt, name, hash, rules?.isOn, rules?.passwords]));
     const isKnown = this.#wrong.delete(mark);

@@ -20,7 +20,7 @@ export interface Denial {
   readonly object: string;
 }
 
-/** In the words of Valkey. Only with `isVerbose` does it name a key, a channel or a database. */
+/** The text of a denial, as in Valkey. It names the key, channel or database only with `isVerbose`. */
 export function denialText(userName: string, { reason, object }: Denial, isVerbose: boolean): string {
   const start = `User ${userName} has no permissions to`;
   if (reason === 'command') return `${start} run the '${object}' command`;
@@ -92,7 +92,7 @@ function isNearer(denial: Denial, other: Denial, args: readonly Buffer[]): boole
   return placeOf(denial) > placeOf(other);
 }
 
-/** The same for a command that Redis has and Piazza does not. */
+/** Like `denialOf`, for a command that Redis has and Piazza does not. */
 export function denialOfAbsent(user: User, args: readonly Buffer[]): Denial | undefined {
   if (user.mayDoAll) return undefined;
   const [name = '', word = ''] = args.slice(0, 2).map((arg) => arg.toString('latin1').toLowerCase());
@@ -102,7 +102,7 @@ export function denialOfAbsent(user: User, args: readonly Buffer[]): Denial | un
     : { reason: 'command', object: found };
 }
 
-/** The same for what Piazza adds, such as `piazza|drain`. */
+/** Like `denialOf`, for Piazza's own commands, such as `piazza|drain`. */
 export function denialOfOurs(user: User, name: string, place: Place): Denial | undefined {
   if (!mayRun(user, name)) return { reason: 'command', object: name };
   const grants = user.grants.filter(
@@ -155,7 +155,10 @@ function onlyGets(args: readonly Buffer[]): boolean {
   }
 }
 
-/** Whoever compares a value learns it by trying. Undefined if the arguments make no difference to what is read. */
+/**
+ * Whether the command returns or compares the value. Comparing counts as reading, since it reveals the value by trial.
+ * Undefined if the arguments make no difference.
+ */
 function comparesOrReturns(name: string, args: readonly Buffer[]): boolean | undefined {
   if (name === 'delex' || name === 'delifeq') return args.length > 2;
   if (name !== 'set') return undefined;
@@ -194,7 +197,7 @@ function denialOfChannels(grant: Grant, { name }: CommandSpec, args: readonly Bu
   return denied === undefined ? undefined : { reason: 'channel', object: denied };
 }
 
-/** A pattern must be one of the user's own, to the letter. */
+/** Whether the grant allows this channel. A PSUBSCRIBE pattern must be identical to one of the grant's patterns. */
 const hasChannel = (grant: Grant, channel: string, isPattern: boolean): boolean =>
   hasEveryChannel(grant) ||
   grant.channels.some((glob) => (isPattern ? glob === channel : matchesExactly(glob, channel)));

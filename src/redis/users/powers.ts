@@ -38,8 +38,8 @@ const present: ReadonlySet<string> = new Set(
 );
 
 /**
- * Whether only Redis has this command. Rules may name it, so that users can be taken over from Redis as they are; `+@all -debug`
- * means no less here. And whoever may not run it hears that, as with Redis.
+ * Whether Redis has this command and Piazza does not. Rules such as `+@all -debug` may name it, so that users can be
+ * copied from Redis unchanged. A user who may not run it gets a permission error, as in Redis.
  */
 export const isAbsent = (name: string): boolean => facts.has(name) && !present.has(name);
 
@@ -54,7 +54,7 @@ export const powers: ReadonlyMap<string, readonly string[]> = new Map([
   ),
 ]);
 
-/** Names by what they are found by. */
+/** Indexes the names in `powers` by the keys that `keysOf` gives for each. */
 function indexOf(keysOf: (name: string, categories: readonly string[]) => readonly string[]) {
   const index = new Map<string, string[]>();
   for (const [name, categories] of powers)

@@ -14,10 +14,10 @@ export interface KeyPattern {
 /** Rights that count together: one selector must allow a command with all its keys, channels and databases. */
 export interface Selector {
   readonly keys: readonly KeyPattern[];
-  /** Globs. */
+  /** The allowed channels, as glob patterns. */
   readonly channels: readonly string[];
   readonly commands: CommandRules;
-  /** In rising order, each once. Undefined: all. */
+  /** The allowed databases, sorted and distinct; undefined allows all. */
   readonly databases: readonly number[] | undefined;
 }
 
@@ -27,15 +27,15 @@ export interface Grant extends Selector {
   readonly allowed: ReadonlySet<string>;
 }
 
-/** What the rules say. Those outside of parentheses are the root selector. */
+/** A user's rules. The rules outside parentheses form the root selector. */
 export interface Rules extends Selector {
-  /** Whether anybody can log in as this user. Those who have already are not affected. */
+  /** Whether anybody can log in as this user. Clients that are already logged in are not affected. */
   readonly isOn: boolean;
-  /** Every password is right. Clients begin as the user `default` if it is on and has this. */
+  /** `nopass`: any password is accepted. New clients begin as the user `default` if it is on and has `nopass`. */
   readonly isOpen: boolean;
   /** SHA-256, in hex. */
   readonly passwords: readonly string[];
-  /** Those in parentheses. */
+  /** The additional selectors, which rules give in parentheses. */
   readonly selectors: readonly Selector[];
 }
 
@@ -46,17 +46,19 @@ export interface Names {
 
 export interface User extends Rules, Grant {
   readonly name: string;
-  /** Of the root selector, and then of the others. */
+  /** The grant of the root selector, followed by those of the other selectors. */
   readonly grants: readonly Grant[];
-  /** There is nothing to check. */
+  /** Whether the user is unrestricted, so that nothing needs checking. */
   readonly mayDoAll: boolean;
-  /** As servers tell each other (`user.ts`). */
+  /** The user as a line of rules, the form in which servers exchange it (`user.ts`). */
   readonly line: string;
-  /** A server that was started with `--allow-flush yes` adds this for a script or a transaction. The rules count as well. */
+  /**
+   * Set for a script or transaction by a server that was started with `--allow-flush yes`. The ACL rules still apply.
+   */
   readonly mayFlush?: true;
-  /** A slave adds this for a script that has come through a gateway: the names of commands there. */
+  /** The gateway's command names. Set by a slave for a script that has come through a gateway. */
   readonly names?: Names;
-  /** In its scripts a real name means its command, whatever `rename-command` says. */
+  /** Set if this user's scripts may use real command names, whatever `rename-command` says. */
   readonly knowsRealNames?: true;
 }
 

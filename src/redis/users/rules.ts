@@ -61,7 +61,7 @@ const TROUBLES: Readonly<Record<Trouble, Mistake>> = { unknown, syntax, 'too-dee
 
 type Switch<Draft> = (draft: Draft) => undefined;
 
-/** Words that stand for themselves. */
+/** The rules that are plain keywords. */
 const SELECTOR_SWITCHES = new Map<string, Switch<SelectorDraft>>([
   ['allkeys', (draft) => draft.setKeys(EVERY_KEY)],
   ['resetkeys', (draft) => draft.setKeys([])],
@@ -79,12 +79,12 @@ const USER_SWITCHES = new Map<string, Switch<RulesDraft>>([
   ['nopass', (draft) => draft.clearPasswords(true)],
   ['resetpass', (draft) => draft.clearPasswords(false)],
   ['clearselectors', (draft) => void (draft.selectors = [])],
-  // Every payload of RESTORE is checked.
+  // These two have no effect, since every RESTORE payload is checked anyway.
   ['sanitize-payload', () => undefined],
   ['skip-sanitize-payload', () => undefined],
 ]);
 
-/** By the first character of a word. A change that returns a mistake has changed nothing. */
+/** The handlers of rules, by first character. A handler that returns a mistake has changed nothing. */
 const SELECTOR_CHANGES: Readonly<
   Record<string, (draft: SelectorDraft, rest: string, reading?: Reading) => Mistake | undefined>
 > = {
@@ -112,7 +112,7 @@ export const firstRulesOf = ({ hasAllChannels }: Reading): Rules =>
 /** A mistake, and the word that has it. */
 export class WrongWord {
   readonly word: string;
-  /** From 0; a selector counts as one word. */
+  /** The word's index. A selector counts as one word. */
   readonly place: number;
   readonly mistake: Mistake;
 
@@ -232,5 +232,5 @@ function addChannels(draft: SelectorDraft, glob: string): Mistake | undefined {
   return hasSpace(glob) ? syntax : draft.addChannels(glob);
 }
 
-/** A name, pattern or argument with such a character could not be written to a line. */
+/** Whether the text has whitespace or a zero byte, which could not be written to a user's line. */
 export const hasSpace = (text: string): boolean => /[ \t-\r\0]/.test(text);

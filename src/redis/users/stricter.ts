@@ -20,10 +20,13 @@ export const sharedRights = (a: User, b: User): Rights => ({
   selectors: sharedSelectors(a, b),
 });
 
-/** Of the selectors that only one definition has, so many are compared with the other's. The rest allow nothing. */
+/** How many of the selectors that only one definition has are compared with the other's. The rest allow nothing. */
 const COMPARED_MAX = 8;
 
-/** Those that both have, and what each of the others shares with each that differs. The root selectors make the new root. */
+/**
+ * The selectors that both definitions have, plus the pairwise intersections of the rest. That of the root selectors is
+ * left out, since it is the new root.
+ */
 function sharedSelectors(a: User, b: User): readonly Selector[] {
   if (a.selectors.length + b.selectors.length === 0) return [];
   const ofA = byText(a.grants);
@@ -51,7 +54,10 @@ const sharedSelector = (a: Grant, b: Grant): Selector => ({
   databases: a.databases?.filter((database) => hasDatabase(b, database)) ?? b.databases,
 });
 
-/** The glob whose matches the other one has, too. Known only for equal ones, and for a plain prefix with a star. */
+/**
+ * The glob that matches a subset of the other, if any. This is recognised only for equal globs, and for a plain prefix
+ * with a star.
+ */
 function narrower(a: string, b: string): string | undefined {
   const covers = (wide: string, narrow: string): boolean =>
     wide === narrow || (/^[^*?[\\]*\*$/.test(wide) && narrow.startsWith(wide.slice(0, -1)));
@@ -82,7 +88,7 @@ function sharedCommands(a: Grant, b: Grant): CommandRules {
   if (lacking.length === 0) return a.commands;
   if ([...b.allowed].every((name) => allows(a, name))) return b.commands;
   const fewer = [...a.commands, ...lacking.map((name) => `-${powers.has(name) ? name : commandIn(name)}`)];
-  // A command takes its subcommands with it.
+  // Removing a command also removes its subcommands, so those that both allow are added back.
   const left = allowedBy(fewer);
   const lost = [...new Set([...a.allowed, ...b.allowed])].filter(
     (name) => name.includes('|') && !left.has(name) && allows(a, name) && allows(b, name),

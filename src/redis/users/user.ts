@@ -3,9 +3,9 @@
  *
  *     user app on #5e88… ~app:* %R~shared:* &app:* -@all +@read +@write
  *
- * Users are values. They are written to the journal and sent to slaves as such lines, which never contain a password,
- * only its SHA-256. Within a selector they have tabs for blanks. So a server that knows no selectors skips each as one unknown
- * word, and does not add its rules to those of the root selector.
+ * Users are immutable. They are written to the journal and sent to slaves as such lines, which never contain a
+ * password, only its SHA-256. Within a selector, tabs replace blanks. So an older server without selectors skips each
+ * as one unknown word, and does not add its rules to those of the root selector.
  *
  * In the same way, a rule about databases and the rules about commands behind it are one word, joined by zero bytes. A server that
  * knows no such rule skips both, and so lets that selector run nothing.
@@ -101,8 +101,10 @@ export const shownLine = (line: string): string => line.replaceAll('\t', ' ').re
 export const patternText = ({ glob, mayRead, mayWrite }: KeyPattern): string =>
   mayRead && mayWrite ? `~${glob}` : `%${mayRead ? 'R' : 'W'}~${glob}`;
 
-/** What servers of the cluster may do. They have shown in another way who they are. */
+/** The unrestricted user of the cluster's servers, which authenticate by other means. */
 export const SERVER: User = userWith('(server)', OPEN_RULES);
 
-/** As whom the scripts of a server's own client run, such as those that load a dump. No other user's name has a tab. */
+/**
+ * The user for the scripts of a server's own client, such as those that load a dump. No other user's name has a tab.
+ */
 export const OWN_CLIENT: User = { ...SERVER, name: 'own\tclient', knowsRealNames: true };

@@ -25,18 +25,18 @@ import type { Selector, User } from './rights.ts';
 import { countOf, hasTooManyRules, RULES_MAX } from './rule-count.ts';
 import { DEFAULT_USER, JOINER, NO_RULES, OPEN_RULES, userWith } from './user.ts';
 
-/** By name. The user `default` is always there. */
+/** The users by name. The user `default` always exists. */
 export type Users = ReadonlyMap<string, User>;
 
-/** A cluster without passwords. */
+/** The users of a cluster without passwords. */
 export const openUsers: Users = new Map([[DEFAULT_USER, userWith(DEFAULT_USER, OPEN_RULES)]]);
 
-/** For words that have only hashes of passwords. */
+/** The `Reading` for rules whose passwords are already hashed. */
 export const HASHED: Reading = { hash: (hash) => hash };
 
 const badName = new Mistake("Usernames can't contain spaces or null characters");
 
-/** In the order of their names, as Redis lists them. */
+/** The users' lines, sorted by name as Redis lists them. */
 export const linesOf = (users: Users): readonly string[] =>
   [...users.values()].sort((a, b) => (a.name < b.name ? -1 : 1)).map(({ line }) => line);
 
@@ -98,7 +98,7 @@ function userIn([start, name, ...words]: readonly string[], reading: Reading): U
   return userWith(name, rules);
 }
 
-/** A password must not get into a log. */
+/** Cuts the password from a rule, so that it does not get into a log. */
 const shown = (word: string): string => word.replace(/^((?:\(.*?)??[><]).*/s, '$1…');
 
 /**

@@ -4,7 +4,7 @@ import { Accounts, type Directed } from '../accounts.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
 import { passwords } from './passwords.ts';
 
-/** `onRefused` hears of wrong passwords, but seldom. */
+/** `onRefused` is called for wrong passwords, at a limited rate. */
 export function accountsOf(
   config: Directed & { readonly protectedMode: 'yes' | 'no' },
   secret: ClusterSecret | undefined,

@@ -16,10 +16,10 @@ export interface OwnLogin {
   readonly password: string;
 }
 
-/** One for all, since a backup and a dump may be made at the same time. */
+/** All of a server's own clients share one login, since a backup and a dump may be made at the same time. */
 const ownLogins = new WeakMap<Accounts, OwnLogin>();
 
-/** With this a client of this process may do everything. */
+/** The login with which a client inside this process may do everything. */
 export function ownLoginAt(accounts: Accounts): OwnLogin {
   const password = ownLogins.get(accounts)?.password ?? passwords.random(64);
   const login = { user: accounts.admitOwnClient(password), password };
