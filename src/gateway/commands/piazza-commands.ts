@@ -25,6 +25,8 @@ import { type Carried, numberedCommandIn, type PassingOn, tracedCommandIn } from
 import type { GatewayHost } from './gateway-host.ts';
 import { route, type Routed, routeScan, routeSnapshot } from '../route.ts';
 import type { TicketWrapper } from './tickets.ts';
+import type { CommandSpec } from '../../redis/commands/registry.ts';
+import type { Request } from '../../redis/protocol/request.ts';
 
 /**
  * The size limit of a command for the leader. Its words become JSON, and share the link that carries the leader's signs
@@ -45,7 +47,7 @@ interface Router extends Pick<GatewayHost, 'admin'> {
   forward(connection: Connection, routed: Routed | Failure, wrap?: TicketWrapper): void;
   onScript(connection: Connection, head: readonly Buffer[], command: Queued, passing: PassingOn): void;
   runScatterGather(connection: Connection, scatterGather: ScatterGather): void;
-  shaped(connection: Connection, words: readonly Buffer[]): Buffer;
+  encodedFor(connection: Connection, spec: CommandSpec, request: Request): Request;
   changeLibraries(connection: Connection, args: readonly Buffer[]): void;
 }
 
@@ -172,7 +174,7 @@ export class PiazzaCommands {
       const head = words.slice(0, words.length - args.length);
       return this.#router.onScript(connection, head, command, carried);
     }
-    const raw = spec.shaped ? this.#router.shaped(connection, words) : encodeCommand(words);
+    const { raw } = this.#router.encodedFor(connection, spec, { args: words, raw: encodeCommand(words) });
     const routed = route(this.#router.nextRequest(), spec, { args, raw }, this.#options.partitions);
     const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
     this.#router.forward(connection, isSplit ? split : routed, wrap);

@@ -33,9 +33,14 @@ export const nameIn = (key: Key): string => nameOf(key).slice(1);
 
 export const NAME_BYTES_MAX = 1_000;
 
-/** Every member keeps all definitions parsed in memory. The limit allows over 20,000 ordinary ones. */
+/**
+ * Every member keeps all definitions parsed, with an empty index for each field. That takes up to six times their weight, outside
+ * of --index-memory. The limit allows about 10,000 indexes of eight fields.
+ */
 const WEIGHT_MAX = 32 << 20;
 const RECORD_WEIGHT = 1_024;
+const FIELD_WEIGHT = 256;
+const FIELD_TYPE = /\n(?:TAG|TEXT|NUMERIC|GEO|VECTOR)\r/gi;
 
 const FULL = new Refusal(fault('LIMIT', 'there are too many indexes and aliases: drop some'));
 const LONG_NAME = new Refusal(
@@ -71,8 +76,11 @@ export function catalogOf({
   return records;
 }
 
-const weightOf = (value: Buffer | undefined): number =>
-  value === undefined ? 0 : RECORD_WEIGHT + value.length;
+function weightOf(value: Buffer | undefined): number {
+  if (value === undefined) return 0;
+  const fields = value.toString('latin1').match(FIELD_TYPE)?.length ?? 0;
+  return RECORD_WEIGHT + FIELD_WEIGHT * fields + value.length;
+}
 
 /** Writes a record, or deletes it if there is no command. */
 export function store(writeSet: WriteSet, key: Key, command: readonly (Buffer | string)[] | undefined): void {

@@ -37,11 +37,13 @@ function evaluated(rules: CommandRules): ReadonlySet<string> {
   const firstArguments = new Map<string, string[]>();
   for (const rule of rules) {
     noteProgress();
-    const names = meantBy(rule.slice(1));
+    const target = rule.slice(1);
+    // A single first argument cannot be withheld, so `-ft.config|set` withholds its whole command.
+    const isWidened = rule.startsWith('-ft.') && isFirstArgument(target);
+    const names = meantBy(isWidened ? commandIn(target) : target);
     if (rule.startsWith('+')) for (const name of names) allowed.add(name);
     else for (const name of names) withdraw(name, allowed, firstArguments);
-    if (rule.startsWith('+') && isFirstArgument(rule.slice(1)))
-      addTo(firstArguments, commandIn(rule.slice(1)), rule.slice(1));
+    if (rule.startsWith('+') && isFirstArgument(target)) addTo(firstArguments, commandIn(target), target);
   }
   return allowed;
 }
@@ -123,7 +125,7 @@ export class CommandRulesDraft {
   #isIdle(rule: string): boolean {
     const target = rule.slice(1);
     if (target.startsWith('@')) return false;
-    if (isFirstArgument(target)) return this.#allows(commandIn(target));
+    if (isFirstArgument(target)) return rule.startsWith('+') && this.#allows(commandIn(target));
     return powersNamed(target).every((name) => this.#allows(name) === rule.startsWith('+'));
   }
 

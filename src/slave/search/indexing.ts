@@ -81,6 +81,7 @@ function sourceOf(state: State, replica: Replica): IndexSource {
       timer: () => scripts.timer(scriptTimeLimitMsFor(scripts.long.thresholdMs)),
     },
     scan: () => committedOf(state, replica).entriesIn(databaseMap.stored(0), 0),
+    clock: searchStateOf(state).clock,
     bytesMax: indexMemoryBytes,
     garbageMin: host.limits.search.garbageBytes,
     onError(error) {

@@ -12,6 +12,7 @@ export function searchModel(bytesMax = Infinity): Model {
   const model = new Model();
   const entriesIn = (database: number) => [...model.entries].filter(([key]) => databaseOf(key) === database);
   const indexes = new Indexes({
+    clock: () => 0,
     committed: { ...nowhere(NO_TIME), find: (key) => model.find(key) },
     scan: () => entriesIn(0),
     bytesMax,

@@ -59,6 +59,7 @@ describe('rules about search', () => {
 
   it('allow a command by its name or its category', () => {
     const tries = ['FT.SEARCH i *', 'FT.DROPINDEX i'];
+    expect(allowedFor('~* +@all -ft.config|set', ['FT.CONFIG SET TIMEOUT 1'])).to.deep.equal([]);
     expect(allowedFor('~* +@search', tries)).to.deep.equal(tries);
     expect(allowedFor('~* +@all -@search +ft.search', tries)).to.deep.equal([tries[0]]);
     expect(allowedFor('~* +@read', tries)).to.deep.equal([tries[0]]);

@@ -42,6 +42,27 @@ describe('the indexes of a table', () => {
     expect(heard).to.deep.equal(['*1 :20']);
   });
 
+  it('end a turn in time, however much a waiting search needs', () => {
+    const slave = new SearchingSlave();
+    slave.say(CREATE, COUNT);
+    slave.write(...documents(20));
+    slave.client().say(COUNT);
+    slave.write(...documents(200));
+    slave.slave.bench.lookMs = 10;
+    slave.turn();
+    expect(slave.indexNamed('i').contents.backlog).to.be.above(150);
+  });
+
+  it('meet a key once, however many of their prefixes it has', () => {
+    const slave = new SearchingSlave();
+    const long = 'p'.repeat(64);
+    slave.say(`FT.CREATE i PREFIX 5 d:x d: d: ${long}1 ${long}2 SCHEMA n NUMERIC`, COUNT);
+    const { indexes } = slave.state.replicas[0].table.search;
+    expect(['d:x', `${long}2`, `${long}3`].map((key) => indexes.covering(key).length)).to.deep.equal([
+      1, 1, 0,
+    ]);
+  });
+
   it('show the progress of a new index, but let FT.INFO wait for any other build', () => {
     const slave = new SearchingSlave();
     expect(figureIn(slave.say(...documents(40), CREATE, 'FT.INFO i').at(-1), ' indexing')).to.equal('1');

@@ -4,6 +4,12 @@ import { changedByAll } from '../../../src/redis/users/rules.ts';
 import { NO_RULES, userWith } from '../../../src/redis/users/user.ts';
 import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 import { documents, SearchingSlave } from './searching-slave.ts';
+import { fingerprintOf } from '../../../src/slave/serving/evaluation.ts';
+import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
+import { decodeReply } from '../../../src/redis/protocol/decoder.ts';
+import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
+import { dispatcherOptionsOf } from '../../support/fakes/dispatcher-options.ts';
+import { HandClock } from '../../support/fakes/hand-clock.ts';
 
 const CREATE = 'FT.CREATE i PREFIX 1 d: SCHEMA n NUMERIC';
 const COUNT = 'FT.SEARCH i * LIMIT 0 0';
@@ -60,6 +66,12 @@ describe('a search', () => {
     const clients = Array.from({ length: 40 }, () => slave.client());
     for (const client of clients) client.say(query);
     expect(slave.state.search.jobs.size).to.equal(32);
+    const { uses } = slave.indexNamed('i');
+    const gateway = slave.client();
+    gateway.say('PIAZZA READER');
+    const step = ['FT.SEARCH', '\0step a queued', 'i', '*'].map((word) => Buffer.from(word));
+    expect(gateway.sayWords(step)).to.deep.equal(['+STEP wait queued']);
+    expect(slave.indexNamed('i').uses, 'queued queries do not begin again').to.equal(uses);
     expect([...new Set(clients.flatMap((client) => slave.hear(client, 1)))]).to.deep.equal(slave.say(query));
   });
 
@@ -67,6 +79,29 @@ describe('a search', () => {
     const slave = indexed(200);
     slave.slave.bench.lookMs = 1;
     expect(slave.say('FT.AGGREGATE i * LOAD * TIMEOUT 2')).to.deep.equal(['-Timeout limit was reached']);
+  });
+
+  it('counts its pauses towards its TIMEOUT', () => {
+    const slave = indexed(200);
+    const client = slave.client();
+    client.say('FT.AGGREGATE i * LOAD * TIMEOUT 100');
+    const later = slave.state.search.clock() + 101;
+    slave.slave.bench.realClock = () => later;
+    expect(slave.hear(client, 1)).to.deep.equal(['-Timeout limit was reached']);
+  });
+
+  it('has one fingerprint for the quarantine in all its attempts', () => {
+    const [first, second, other] = [
+      ['a', '*'],
+      ['b', '*'],
+      ['a', 'x'],
+    ].map(([token, query]) =>
+      fingerprintOf({
+        slot: 0,
+        args: ['FT.SEARCH', `\0step ${token} `, 'i', query].map((word) => Buffer.from(word)),
+      }),
+    );
+    expect(first).to.equal(second).and.not.equal(other);
   });
 
   it('sees the writes of its transaction, and nobody sees those of a script that was undone', () => {
@@ -186,6 +221,25 @@ describe('the right to an index', () => {
     ];
     expect(patterns.filter((one) => isAllowed(`+@all ${one}`, COUNT))).to.deep.equal(patterns.slice(0, 4));
   });
+
+  for (const line of [
+    COUNT,
+    `PIAZZA TRACE ${COUNT}`,
+    'PIAZZA ONCE 0123456789abcdef 1 9999999999999 FT.DROPINDEX i DD',
+  ])
+    it(`is checked behind a gateway, which names the user of ${line}`, () => {
+      const sent: string[] = [];
+      const feed = ({ commands = [] }) =>
+        sent.push(...commands.map(({ bytes }) => decodeReply(bytes).join(' ')));
+      const { dispatcher } = new GatewayCommands(
+        { relay: {}, feed },
+        { ...dispatcherOptionsOf(new HandClock()), partitions: 1 },
+      );
+      const client = new DispatcherClient(dispatcher, { id: 1 });
+      client.connection.user = userWith('u', changedByAll(NO_RULES, ['+@all', '~x*'], {}));
+      client.say(line);
+      expect(sent.join()).to.match(/^PIAZZA AS u /);
+    });
 
   it('holds in scripts, and changes need the right to write', () => {
     const changes = [

@@ -3,13 +3,13 @@ import { invariant } from '../../../common/invariant.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
-import { isStepped, stepIn } from '../steps.ts';
+import { isStepped, stepIn, interimReply } from '../steps.ts';
 import type { SearchCommand, SearchHost } from './call.ts';
 import { ftConfig } from './config.ts';
 import * as definitions from './definitions.ts';
 import { ftDrop } from './dropping.ts';
 import { ftAggregate, ftCursor, ftInfo, ftSearch, ftTagvals } from './queries.ts';
-import { runJob } from './running.ts';
+import { runJob, QUEUED } from './running.ts';
 import { keptWords } from '../../protocol/kept-words.ts';
 import { ftDel, ftGet } from './legacy.ts';
 
@@ -45,6 +45,7 @@ export function runSearchCommand(words: readonly Buffer[], writeSet: WriteSet, h
   const command = COMMANDS.get(name);
   invariant(command !== undefined, 'each row of search has a function');
   const step = writeSet.isPart || !isStepped({ name, group: 'search' }) ? undefined : stepIn(words[1]);
+  if (step?.progress === QUEUED && host.state.jobs.isFull) return interimReply('wait', QUEUED);
   const call = { name, args: words, writeSet, host, step };
   const job = step && host.state.jobs.take(step.progress, writeSet.user?.name);
   if (job !== undefined) return runJob(call, job, step?.progress);

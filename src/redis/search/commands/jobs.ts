@@ -10,8 +10,8 @@ const IDLE_MS_MAX = 5_000;
 
 export interface Job {
   readonly work: Work<Reply>;
-  /** How much more time the work may take. */
-  leftMs: number;
+  /** When the work fails with a timeout. Pauses count too. */
+  readonly deadline: number;
   /** Whether the work can go on after a pause. */
   isSound(): boolean;
   /** Is called once, before the first pause. */

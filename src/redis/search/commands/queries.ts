@@ -79,7 +79,8 @@ function readCursor(call: Call, cursor: Cursor): Reply {
   if (count > 0) cursor.count = Number(count);
   const work = host.state.cursors.read(cursor, step.token);
   const nothing = (): void => undefined;
-  return runJob(call, { work, leftMs: QUERY_MS_MAX, isSound: () => true, preserve: nothing, close: nothing });
+  const deadline = host.state.clock() + QUERY_MS_MAX;
+  return runJob(call, { work, deadline, isSound: () => true, preserve: nothing, close: nothing });
 }
 
 export const ftTagvals: SearchCommand = (call) => {

@@ -91,7 +91,7 @@ export function jobOf(
   }
   return {
     work: work(),
-    leftMs: Math.min(timeoutMs || Infinity, QUERY_MS_MAX),
+    deadline: host.state.clock() + Math.min(timeoutMs || Infinity, QUERY_MS_MAX),
     isSound: () => moment.contents.broken === undefined,
     preserve: () => moment.preserveIn((frozen = host.freeze())),
     close() {

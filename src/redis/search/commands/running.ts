@@ -15,6 +15,9 @@ export const SLICE_MS = 4;
 /** The time of a query without TIMEOUT. Its snapshot keeps the store from reusing space meanwhile. */
 export const QUERY_MS_MAX = 300_000;
 
+/** The progress of a long query that found no room among the jobs. It gets no further slice until there is room. */
+export const QUEUED = 'queued';
+
 /** RediSearch would by default answer with what it has found so far, which looks like a whole result. */
 const TIMED_OUT = searchError('Timeout limit was reached');
 
@@ -27,17 +30,15 @@ export const TOO_SLOW = new Refusal(
 
 /** `progress`: the name of the job, if it was paused before. */
 export function runJob({ step, host: { state }, writeSet }: Call, job: Job, progress?: string): Reply {
-  const end = state.clock() + job.leftMs;
   const sliceMs = progress === undefined ? SLICE_MS : SLICE_MS / (state.jobs.size + 1);
   const isLate = step === undefined ? writeSet.timer() : state.sliceTimer(sliceMs);
   let isPaused = false;
   try {
-    const { done, value } = advance(job.work, () => isLate() || state.clock() > end);
+    const { done, value } = advance(job.work, () => isLate() || state.clock() > job.deadline);
     if (done === true) return value;
-    job.leftMs = end - state.clock();
-    if (job.leftMs < 0) throw TIMED_OUT;
+    if (state.clock() > job.deadline) throw TIMED_OUT;
     if (step === undefined) throw TOO_SLOW;
-    if (state.jobs.isFull) return interimReply('wait');
+    if (state.jobs.isFull) return interimReply('wait', QUEUED);
     if (progress === undefined) job.preserve();
     const name = progress ?? `${below(writeSet.random, 2 ** 30)}-${below(writeSet.random, 2 ** 30)}`;
     state.jobs.pause(job, name, writeSet.user?.name);

@@ -28,6 +28,8 @@ export interface IndexSource {
   readonly committed: ReadView;
   /** The keys of database 0 in the order of their slots. A key that is written meanwhile may be left out. */
   scan(): Iterable<readonly [Key, Entry]>;
+  /** Milliseconds that also pass within a step of the slave. */
+  clock(): number;
   readonly bytesMax: number;
   /** Less garbage is not worth a compaction. */
   readonly garbageMin: number;
@@ -48,9 +50,10 @@ const FULL_SHARE = 0.9;
 /** An index that yields is rebuilt at once if that may leave at most this share of it. */
 const REBUILT_SHARE_MAX = 0.75;
 
-/** Beyond this backlog, or when a search waits, indexing keeps pace with the writers (Q6), for up to so many marks a turn. */
+/** Beyond this backlog, or when a search waits, indexing keeps pace with the writers (Q6), for up to so many marks and milliseconds a turn. */
 const BACKLOG_MAX = 10_000;
 const PACED_MARKS_MAX = 2_048;
+const PACED_MS_MAX = 50;
 
 /** A build that fails again is wasted, so the pause before the next one doubles. */
 const RELOAD_MS = { first: 30_000, most: 1_800_000 };
@@ -71,6 +74,8 @@ export class Indexes {
   readonly #unbuilt = new Set<SearchIndex>();
   /** Unloaded indexes that might fit by now, because a key of theirs was written or another index has gone, and since when. */
   readonly #worthReloading = new Map<SearchIndex, number | undefined>();
+  /** All other unloaded indexes. */
+  readonly #tooLarge = new Set<SearchIndex>();
   #pass: Pass | undefined;
 
   constructor(source: IndexSource) {
@@ -117,8 +122,10 @@ export class Indexes {
   /** Works for a slice on stale keys and compactions, and for another on builds, so that neither starves the other. */
   work(sliceTimer: () => () => boolean): void {
     const isLate = sliceTimer();
+    const pacedUntil = this.#source.clock() + PACED_MS_MAX;
     for (const index of [...this.#busy]) {
-      this.#workOn(index, () => !index.hasWork, isLate);
+      if (this.#source.clock() > pacedUntil) break;
+      this.#workOn(index, () => !index.hasWork, isLate, pacedUntil);
       // The next slice begins with another index.
       this.#busy.delete(index);
       if (index.hasWork) this.#busy.add(index);
@@ -134,7 +141,7 @@ export class Indexes {
   catchUp(index: SearchIndex, isLate: () => boolean): boolean {
     this.#check(index);
     while (this.#unbuilt.has(index) && !isLate()) this.#build();
-    this.#workOn(index, () => index.isCurrent || !index.hasWork, isLate);
+    this.#workOn(index, () => index.isCurrent || !index.hasWork, isLate, this.#source.clock() + PACED_MS_MAX);
     if (index.hasWork) this.#busy.add(index);
     if (index.unloaded !== undefined) throw index.unloaded;
     index.isAwaited = !index.isCurrent;
@@ -159,10 +166,10 @@ export class Indexes {
   }
 
   #noteWorthReloading(index: SearchIndex): void {
-    if (!this.#worthReloading.has(index)) this.#worthReloading.set(index, undefined);
+    if (this.#tooLarge.delete(index)) this.#worthReloading.set(index, undefined);
   }
 
-  #workOn(index: SearchIndex, isDone: () => boolean, isLate: () => boolean): void {
+  #workOn(index: SearchIndex, isDone: () => boolean, isLate: () => boolean, pacedUntil: number): void {
     const isPaced = index.isAwaited || index.contents.backlog > BACKLOG_MAX;
     let owed = isPaced ? Math.min(index.newMarks, PACED_MARKS_MAX) : 0;
     index.newMarks = 0;
@@ -171,6 +178,7 @@ export class Indexes {
       noteProgress();
       index.work(this.#source.committed);
       this.#check(index);
+      if (owed > 0 && this.#source.clock() > pacedUntil) owed = 0;
     }
     this.#check(index);
     index.compactIfDue(this.#source.garbageMin, this.#roomBytes);
@@ -242,6 +250,7 @@ export class Indexes {
     index.reset();
     index.unloaded = unloaded;
     if (unloaded === undefined) this.#unbuilt.add(index);
+    else this.#tooLarge.add(index);
   }
 
   #drop(index: SearchIndex): void {
@@ -249,14 +258,14 @@ export class Indexes {
     index.close();
     this.#tree.delete(index);
     this.byName.delete(index.definition.name);
-    for (const other of this.byName.values())
-      if (other.unloaded !== undefined) this.#noteWorthReloading(other);
+    for (const other of this.#tooLarge) this.#noteWorthReloading(other);
   }
 
   #forget(index: SearchIndex): void {
     this.#busy.delete(index);
     this.#unbuilt.delete(index);
     this.#worthReloading.delete(index);
+    this.#tooLarge.delete(index);
     this.#pass?.filling.delete(index);
   }
 }

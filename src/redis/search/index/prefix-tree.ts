@@ -22,16 +22,15 @@ export class PrefixTree<Index extends Defined> {
   readonly #root: Node<Index> = { indexes: NONE, children: new Map() };
 
   add(index: Index): void {
-    for (const prefix of index.definition.prefixes)
-      change(this.#root, prefix.slice(0, DEPTH_MAX), (all) => [...all, index]);
+    for (const path of pathsOf(index.definition)) change(this.#root, path, (all) => [...all, index]);
   }
 
   delete(index: Index): void {
-    for (const prefix of index.definition.prefixes)
-      change(this.#root, prefix.slice(0, DEPTH_MAX), (all) => all.filter((one) => one !== index));
+    for (const path of pathsOf(index.definition))
+      change(this.#root, path, (all) => all.filter((one) => one !== index));
   }
 
-  /** The indexes that may cover the name between these offsets; `covers` decides. One may come several times. */
+  /** The indexes that may cover the name between these offsets; `covers` decides. */
   candidatesFor(bytes: Buffer, from: number, to: number): readonly Index[] {
     let found: readonly Index[] = NONE;
     let node: Node<Index> | undefined = this.#root;
@@ -41,6 +40,16 @@ export class PrefixTree<Index extends Defined> {
     }
     return found;
   }
+}
+
+/** The paths of an index's nodes. None begins with another, so a key meets the index at most once. */
+function pathsOf({ prefixes }: Definition): readonly string[] {
+  const paths: string[] = [];
+  for (const path of prefixes.map((prefix) => prefix.slice(0, DEPTH_MAX)).sort()) {
+    const last = paths.at(-1);
+    if (last === undefined || !path.startsWith(last)) paths.push(path);
+  }
+  return paths;
 }
 
 function change<Index>(
