@@ -1,13 +1,13 @@
-/** Which of several hosts of `bind` gets the ports between servers, at a start without a record (`joining.ts`). */
+/** Chooses which host of `bind` gets the server-to-server ports, if no earlier start recorded one (`joining.ts`). */
 import { isAnyHost, isLoopback } from '../common/address.ts';
 
 /** What is known of the machines in `--servers`. */
 export interface Listed {
-  /** As they are written there. */
+  /** The hosts as written in `--servers`. */
   readonly hosts: readonly string[];
-  /** Their addresses, as far as DNS gives them now. */
+  /** The addresses that DNS currently gives for the hosts. */
   readonly present: readonly string[];
-  /** Where each was last reached. */
+  /** The address at which each host was last reached. */
   readonly kept: readonly string[];
 }
 
@@ -16,7 +16,7 @@ export function hostForServers(
   { hosts, present, kept }: Listed,
 ): string | undefined {
   const outer = bind.filter((host) => !isLoopback(host) || hosts.includes(host));
-  // Machines on a network do not arrive at a loopback address, whatever DNS says.
+  // Remote machines cannot connect to a loopback address, whatever DNS says.
   const usable = outer.length > 0 && ![...present, ...kept].every(isLoopback) ? outer : bind;
   return (
     usable.find((host) => hosts.includes(host) || present.includes(host)) ??

@@ -5,11 +5,11 @@
 import { type Address, formatAddress, isAnyHost, isLoopback } from '../common/address.ts';
 
 export interface Joining {
-  /** Its entry in `--servers`, as `HOST:PORT`. */
+  /** The machine's entry in `--servers`, as `HOST:PORT`. */
   readonly entry: string;
-  /** Where the other machines reached it. */
+  /** The address at which the other machines reached this machine. */
   readonly address: string;
-  /** The host of `bind` that led to this address; without `bind`, that of the entry. */
+  /** The host of `bind` that led to this address, or the entry's host without `bind`. */
   readonly bound: string;
   readonly hostname: string;
 }
@@ -32,7 +32,10 @@ export interface Place {
   readonly bound: string;
 }
 
-/** Undefined if the entry has no address at which this host listens, as behind NAT. `addressesOf` gives the likeliest first. */
+/**
+ * Builds the record. Returns undefined if this host listens on none of the entry's addresses, as behind NAT.
+ * `addressesOf` gives the likeliest address first.
+ */
 export function joiningOf(
   { entry, bound }: Place,
   here: Situation,
@@ -44,7 +47,7 @@ export function joiningOf(
   return { entry: formatAddress(entry), address, bound, hostname: here.hostname };
 }
 
-/** Undefined if the host is another one now, or the options ask for another place. */
+/** The recorded place, or undefined if this is a different host or the options ask for another place. */
 export function placeAfter(joining: Joining, here: Situation): Place | undefined {
   const entry = here.candidates.find((one) => formatAddress(one) === joining.entry);
   if (entry === undefined || here.hostname !== joining.hostname || !isOwn(joining.address, entry, here))
@@ -64,7 +67,7 @@ const hostsOf = (entry: Address, { bind }: Situation): readonly string[] =>
 
 /** Throws if the text is not the JSON of a record. */
 export function parseJoining(text: string): Joining {
-  const { entry, address, bound, hostname } = JSON.parse(text) as Joining; // It is checked below.
+  const { entry, address, bound, hostname } = JSON.parse(text) as Joining; // Validated below.
   const joining = { entry, address, bound, hostname };
   if (Object.values<unknown>(joining).some((value) => typeof value !== 'string'))
     throw new Error('a field is missing');

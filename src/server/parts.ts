@@ -5,8 +5,8 @@
  *     port + 80     HTTP                         port + 10002   reads from this machine's replica
  *     port + 10000  the coordination server      port + 20000   Sentinel
  *
- * Nobody else needs the two ports between servers of a machine without `--servers`. There the system chooses them, so that
- * it can run beside one on the next port, as a Redis can.
+ * Without `--servers`, no other machine needs the two server-to-server ports. The operating system then chooses them,
+ * so that two servers can run on adjacent ports, as with Redis.
  */
 import { type Address, dialHost, isLoopback, PORT_MAX } from '../common/address.ts';
 import { coordinationFindings, type Findings, slaveFindings } from '../common/config/relations.ts';
@@ -22,18 +22,21 @@ const COPIES = 3;
 
 /** What is found out about this machine when it starts. */
 export interface Machine {
-  /** The name of its slave. */
+  /** The name of the machine's slave. */
   readonly id: string;
   /** The folder for both parts. */
   readonly home: string;
-  /** Its entry in `--servers`; undefined if there is no list. */
+  /** The machine's entry in `--servers`, or undefined without that option. */
   readonly entry: Address | undefined;
   readonly secretFile: string | undefined;
 }
 
 export interface Parts {
   readonly coordination: CoordinationConfig & Additions;
-  /** Without a list, `coordination` is empty: the port is known when that part has started. */
+  /**
+   * Without `--servers`, its `coordination` list is empty: the port is known only once the coordination server has
+   * started.
+   */
   readonly slave: SlaveConfig & Additions;
 }
 
@@ -43,7 +46,7 @@ const PORTS_OPTION = '--port, from which this one follows';
 export const serversOf = ({ servers, port }: ServerConfig): readonly Address[] =>
   servers.map((server) => (server.port === 0 ? { ...server, port } : server));
 
-/** `bind` is one host here: that for all ports of the machine. */
+/** The host for all ports of the machine. `bind` is a single host here. */
 export const hostOf = ({ bind }: ServerConfig, entry: Machine['entry']): string =>
   bind ?? entry?.host ?? '127.0.0.1';
 
@@ -84,14 +87,14 @@ const NO_SECRET =
 const hasGuards = ({ usersChange, renames = [] }: Additions): boolean =>
   usersChange !== undefined || renames.length > 0;
 
-/** Of a name, nothing is known here. */
+/** Whether `host` is a non-loopback IP address. Host names are not resolved, and give false. */
 const isFarAddress = (host: string): boolean => /^[\d.]+$|:/.test(host) && !isLoopback(host);
 
-/** The file of Debian binds only the loopback addresses. */
+/** A likely mistake, because Debian's `redis.conf` binds only the loopback addresses. */
 const unreachable = ({ host, advertise }: SlaveConfig): string =>
   `the other machines cannot reach ${advertise} with bind ${host}: add that address to bind`;
 
-/** What does not fit together. */
+/** Errors and warnings about settings that conflict. */
 export function findingsOf(config: ServerConfig, { coordination, slave }: Parts): Findings {
   const found = [coordinationFindings(coordination, '--bind'), slaveFindings(slave, '--bind')];
   const highest = PORT_MAX - DISTANCES.reads;

@@ -4,7 +4,8 @@
  *     save 60 1            in a file
  *     --save 60 1          on the command line, also as --save "60 1", "--save 60 1" or --save=60 1
  *
- * It does not know what they mean. A complaint names the place and never quotes it, since a password may stand anywhere.
+ * Directives are not interpreted here. An error gives the location but never quotes the text, which may hold a
+ * password.
  */
 import { splitInline } from '../../redis/protocol/inline.ts';
 
@@ -16,7 +17,7 @@ export interface Directive {
   readonly line: string | undefined;
 }
 
-/** What is wrong, for a person. */
+/** A configuration error message for the user. */
 export type Complaint = string;
 
 export const complaintAbout = ({ name, line }: Directive, why: string): Complaint =>
@@ -24,10 +25,10 @@ export const complaintAbout = ({ name, line }: Directive, why: string): Complain
 
 const UNBALANCED = 'unbalanced quotes, or no blank after the closing one';
 
-/** Files that were joined have a byte order mark in their midst, and old editors of Windows end a file with Ctrl-Z. */
+/** Concatenated files can have a byte order mark in the middle, and old Windows editors end a file with Ctrl-Z. */
 const EDGES = /^(?:[ \t\r]|\xef\xbb\xbf)+|\x1a$/g;
 
-/** `lines`: with a character for each byte. Comments may be in any encoding. */
+/** `lines` has one character per byte. Comments may be in any encoding. */
 export function directivesIn(file: string, lines: readonly string[]): readonly (Directive | Complaint)[] {
   return lines.flatMap((whole, index): readonly (Directive | Complaint)[] => {
     const line = `${file}:${index + 1}`;
@@ -59,7 +60,7 @@ const SHORT_FLAGS: ReadonlyMap<string, string> = new Map(
   Object.entries({ '-h': '--help', '-v': '--version' }),
 );
 
-/** One whose words may still come. */
+/** A flag whose arguments are still being collected. */
 type Flag = Directive & { readonly args: Buffer[] };
 
 export function commandWordsOf(argv: readonly string[]): CommandWords {

@@ -1,4 +1,4 @@
-/** Directives of Redis whose meaning depends on others, as those that say the same to Piazza. */
+/** Translates Redis directives whose meaning depends on other directives into Piazza's equivalents. */
 import { serverSettings } from '../../common/config/server-settings.ts';
 import { firstNameOf } from '../../redis/session/config/settings.ts';
 import { MAX_LAG, REPLICAS_TO_WRITE } from '../../redis/session/config/tuning.ts';
@@ -6,7 +6,7 @@ import type { Complaint, Directive } from './directives.ts';
 
 type Directives = readonly (Directive | Complaint)[];
 
-/** The default of a ring. */
+/** The default number of partitions in a ring. */
 const PARTITIONS = '256';
 
 export function withEquivalents(directives: Directives): Directives {
@@ -20,14 +20,15 @@ export function withEquivalents(directives: Directives): Directives {
   // Without an address, there is only the socket.
   const isUnbound = isSo(bind, '') && bind.args.length === 1 && socket !== undefined && !isSo(socket, '');
   const dropped = isUnbound ? ['bind', 'port', 'tls-port'] : [];
-  // No lag that is allowed turns the guard off.
+  // A maximum lag of 0 disables `min-replicas-to-write`.
   const isGuardOff = isSo(last(MAX_LAG, 'min-slaves-max-lag'), '0');
-  // Under its other name, the option would have to agree with a line that CONFIG REWRITE adds.
+  // Use the option name that is already in use. Two names must agree, and a line from CONFIG REWRITE could break that.
   const option = last('min-replicas')?.name ?? 'min-copies';
-  // `min-replicas 1` also waives the two members of three machines, and a guard of 0 must not undo that.
+  // `min-replicas 1` also waives the two replicas that three machines require. `min-replicas-to-write 0` must not undo
+  // that.
   const least = isSo(last(option), '1') ? 1 : 0;
   return [
-    // As the first line of a file, it yields to any other number.
+    // Placed first, so that any explicit number of partitions overrides it.
     ...(isSo(cluster, 'yes') ? [inPlaceOf(cluster, 'partitions', PARTITIONS)] : []),
     ...directives
       .filter((one) => typeof one === 'string' || !dropped.includes(one.name))
@@ -40,7 +41,7 @@ export function withEquivalents(directives: Directives): Directives {
   ];
 }
 
-/** `min-replicas-to-write` as this option. Redis counts the replicas, and Piazza the owner, too. The default is 0 for both. */
+/** Translates `min-replicas-to-write` into `option`. Unlike Redis, Piazza also counts the owner. Both default to 0. */
 function asCopies(directive: Directive, option: string, least: number): readonly Directive[] {
   if (firstNameOf(directive.name) !== REPLICAS_TO_WRITE) return [];
   const replicas = directive.args.join(' ');

@@ -1,13 +1,13 @@
 /**
- * The directives of Redis 7.0 to 8.8 and Valkey 9.1 that Piazza does not follow. Most make no difference here, and are passed over.
- * Those that would make the server something else than its file says are refused.
+ * The directives of Redis 7.0 to 8.8 and Valkey 9.1 that Piazza does not implement. Most make no difference here, and
+ * are ignored. A directive is refused if ignoring it would make the server behave differently from what its file says.
  *
  * Invariant: no value of a directive in `passedOver` decides who may connect, or which keys and commands it may use. There is no
  * `DEBUG` and no `MODULE LOAD`, no protected setting can be changed, and every payload is checked.
  */
 
 interface Refusal {
-  /** The value that asks for nothing, and is passed over. */
+  /** The value that leaves the feature off, and is therefore ignored instead of refused. */
   readonly harmless?: string;
   readonly instead: string;
 }

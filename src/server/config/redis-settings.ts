@@ -24,7 +24,7 @@ const fileName: Reader = (bytes) =>
 
 const fileNameOrNone: Reader = (bytes) => (bytes.length === 0 ? { value: '' } : fileName(bytes));
 
-/** With a character for each byte, as clients send it. */
+/** Reads a password as one character per byte, as clients send it. */
 const password: Reader = (bytes) => ({ value: bytes.toString('latin1') });
 
 const permissions: Reader = (bytes) =>
@@ -32,14 +32,14 @@ const permissions: Reader = (bytes) =>
     ? { value: parseInt(bytes.toString(), 8).toString(8) }
     : { why: 'must be an octal number from 0 to 777' };
 
-/** Older ones may be named, but are never spoken. */
+/** TLS versions before 1.2 may be listed, but are never used. */
 const protocols: Reader = (bytes) => {
   const names = bytes.toString().trim();
   const isValid = names === '' || (/^(TLSv1(\.[1-3])?( +|$))+$/i.test(names) && /1\.[23]/.test(names));
   return isValid ? { value: names } : { why: 'must name TLSv1.2 or TLSv1.3, or both' };
 };
 
-/** The empty text: there is none, or Piazza's own default holds. */
+/** Each setting's reader and default. An empty default means no value, or that Piazza's own default applies. */
 const table = {
   unixsocket: [text, ''],
   unixsocketperm: [permissions, '0'],
@@ -81,22 +81,22 @@ const table = {
 export type RedisName = keyof typeof table;
 export type RedisSettings = Readonly<Record<RedisName, string>>;
 
-// The keys of the table are its names.
+// The cast is safe: `RedisName` is the table's key type.
 export const redisNames = Object.keys(table) as readonly RedisName[];
 
 export const isRedisName = (name: string): name is RedisName => Object.hasOwn(table, name);
 
 export const readerOf = (name: RedisName): Reader => table[name][0];
 
-// Each name is there.
+// The cast is safe: every name gets an entry.
 export const redisPresets = Object.fromEntries(
   redisNames.map((name) => [name, table[name][1]]),
 ) as RedisSettings;
 
-/** Their values are in no log and no complaint. */
+/** Settings whose values never appear in logs or error messages. */
 export const secretNames: readonly RedisName[] = ['requirepass', 'tls-key-file-pass'];
 
-/** If these are relative, they begin in `dir`, to which Redis changes. */
+/** Settings that hold paths. Relative paths start at `dir`, which is Redis' working directory. */
 export const pathNames: readonly RedisName[] = [
   'unixsocket',
   'aclfile',

@@ -1,4 +1,6 @@
-/** What the `rename-command` lines of a configuration make together. Each names a command as the lines before have left it. */
+/**
+ * Combines the `rename-command` lines of a configuration. Each line sees the names that earlier lines have produced.
+ */
 import { REAL_NAMES, type Renames } from '../../redis/commands/command-names.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 

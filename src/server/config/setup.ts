@@ -1,5 +1,5 @@
 /**
- * All that `piazza-server` is told at its start. Flags win over the environment, and that over the file.
+ * The complete startup configuration of `piazza-server`. Flags override the environment, which overrides the file.
  *
  *     directives ─► `sorting.ts` ─► Piazza's options ─► `resolve.ts` ─┐
  *                               └─► the settings of Redis ────────────┴─► a setup, or all complaints
@@ -19,7 +19,7 @@ import { sort, type Sorted } from './sorting.ts';
 import { tlsComplaints, tlsOf, tlsWarnings } from './tls.ts';
 import { usersChangeOf } from './users.ts';
 
-/** What both parts of a machine get from the settings of Redis, beside their options. */
+/** What the slave and the coordination server get from Redis' settings, in addition to their options. */
 export interface Additions {
   readonly tlsRules: TlsRules;
   readonly usersChange: DeclaredUsers | undefined;
@@ -30,16 +30,16 @@ export interface Additions {
 }
 
 export interface Setup {
-  /** `port` is the one that servers use and from which the others follow: `tls-port` if Redis would have no other. */
+  /** `port` is the port that servers use, and the base of the other ports. It is `tls-port` if plain TCP is off. */
   readonly config: ServerConfig & Additions;
-  /** Their paths are absolute. */
+  /** Redis' settings, with absolute paths. */
   readonly redis: RedisSettings;
   /** Where Redis would have its files: `dir` if one is given, or else the directory in which the program was started. */
   readonly workDir: string;
   /** Whether `port` is 0 in the sense of Redis: clients cannot use TCP without TLS. */
   readonly isPlainOff: boolean;
   readonly hasSaveLine: boolean;
-  /** With their values, some of which are passwords. */
+  /** The ignored directives with their values, some of which are passwords. */
   readonly passedOver: ReadonlyMap<string, string>;
   readonly tuned: Readonly<Sorted['tuned']>;
   readonly warnings: readonly string[];
@@ -47,7 +47,7 @@ export interface Setup {
 
 export interface SetupDeps extends Pick<Sources, 'env' | 'exists' | 'file'> {
   readonly hash: Hash;
-  /** Makes an absolute path, each part from the one before. */
+  /** Resolves the parts into an absolute path, like `path.resolve`. */
   readonly pathOf: (...parts: readonly string[]) => string;
 }
 
@@ -144,6 +144,9 @@ const warningsOf = (
       ]),
 ];
 
-/** Without a `save` line, Redis' defaults keep a dump fresh, but make no first one: the store has all data, and may be large. */
+/**
+ * Without a `save` line, Redis' default save points refresh an existing dump but do not create one: the store has all
+ * data, and may be large.
+ */
 export const withSavePoints = (setup: Setup, hasFiles: boolean): Setup =>
   setup.hasSaveLine || hasFiles ? setup : { ...setup, redis: { ...setup.redis, save: '' } };

@@ -29,10 +29,10 @@ export interface Sorted {
   readonly lines: Map<string, FoundValue>;
   readonly redis: Map<RedisName, { readonly value: string; readonly from: Directive }>;
   readonly users: Directive[];
-  /** In the order in which they came, since a value may add to an earlier one. */
+  /** Runtime settings in their original order, since a value may add to an earlier one. */
   readonly tuned: (readonly [name: string, value: string])[];
   readonly renames: Directive[];
-  /** With the last value of each. */
+  /** The ignored directives, each with its last value. */
   readonly passedOver: Map<string, string>;
   readonly complaints: Complaint[];
 }
@@ -41,7 +41,7 @@ const options: ReadonlyMap<string, Setting> = new Map(
   Object.values(serverSettings).flatMap((setting) => namesOf(setting).map((name) => [name, setting])),
 );
 
-/** Valkey's names for what is no JSON. */
+/** Valkey's names for log formats other than JSON. */
 const TEXT_FORMATS = ['legacy', 'logfmt'];
 
 const known = [
@@ -91,7 +91,7 @@ function take(sorted: Sorted, directive: Directive): Complaint | undefined {
   return undefined;
 }
 
-/** Valkey takes any text, and the empty one for none. Its files must start a server here, too. */
+/** Valkey accepts any text as a zone, and "" for no zone. Piazza must still start with such a file. */
 const isUnusableZone = (directive: Directive): boolean =>
   directive.name === zoneSetting.alias && directive.args.length === 1 && !isName(valueOf(directive));
 
@@ -150,7 +150,7 @@ function takeTuned(sorted: Sorted, directive: Directive, read: Reader): Complain
   return undefined;
 }
 
-/** No such events are sent here, and the log says so. */
+/** Removes the event classes of Redis 8. Piazza never sends these events, and logs that it ignores them. */
 const withoutClassesOfRedis8 = (sorted: Sorted, classes: string): string =>
   classes.replaceAll(/[ocaSTIV]/g, (letter) => {
     sorted.passedOver.set(`${EVENTS}:${letter}`, '');
@@ -176,7 +176,7 @@ function takeOther(sorted: Sorted, directive: Directive): Complaint | undefined 
   return undefined;
 }
 
-/** A line of a file may be a password that an editor has wrapped, or have one joined to the name. So that is not quoted. */
+/** An unknown name from a file is not quoted: it may be a password that an editor wrapped, or have one joined to it. */
 function unknown({ name, line }: Directive): Complaint {
   const near = nearest(/^[\w-]*/.exec(name)?.[0] ?? '', known);
   const dashes = line === undefined ? '--' : '';

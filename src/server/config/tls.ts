@@ -1,7 +1,7 @@
 /**
- * What the `tls-…` directives of Redis make of Piazza's own options for TLS.
+ * Translates Redis' `tls-…` directives into Piazza's TLS options.
  *
- * Invariant: a line that demands encryption or a certificate is followed, or is a complaint.
+ * Invariant: a line that demands encryption or a certificate is either obeyed or reported as an error.
  */
 import type { ServerConfig } from '../../common/config/schema.ts';
 import type { TlsRules } from '../../common/config/tls-settings.ts';
@@ -88,7 +88,7 @@ function portComplaints({ sorted, redis, config, env }: Given): readonly Complai
   ].flatMap((why) => (why === false || from === undefined ? [] : [complaintAbout(from, why)]));
 }
 
-/** Here the secret encrypts what servers say to each other. */
+/** Links between servers are encrypted with the shared secret, so `tls-replication` and `tls-cluster` require one. */
 function linkComplaints(given: Given): readonly Complaint[] {
   const { servers, secretFile } = given.config;
   if (servers.length === 0 || secretFile !== undefined) return [];

@@ -6,7 +6,7 @@ import { DEFAULT_USER, OPEN_RULES, userWith } from '../../redis/users/user.ts';
 import type { User } from '../../redis/users/rights.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 
-/** `password`: undefined if there is no `requirepass`. Only hashes leave here. */
+/** `password` is undefined if there is no `requirepass`. The result contains only password hashes. */
 export function usersChangeOf(
   password: string | undefined,
   lines: readonly Directive[],
@@ -51,7 +51,7 @@ function userLinesOf(
 
 const letsEverybodyIn = ({ name, isOn, isOpen }: User): boolean => name === DEFAULT_USER && isOn && isOpen;
 
-/** A wrong rule may be a password without its `>`, so only its number is said. */
+/** An invalid rule may be a password without its `>`, so the error gives only its position. */
 function userOf({ args }: Directive, reading: Reading): User | string {
   const [name, ...words] = args.map((word) => word.toString('latin1'));
   if (name === undefined || name === '' || hasSpace(name)) return 'needs a name without blanks';

@@ -1,6 +1,6 @@
 /**
  * The process that makes a backup: for `redis-cli --rdb` on standard output, and for SAVE in a file. A server starts it
- * (`gateway/io/backup-child.ts`); it ends with that.
+ * (`gateway/io/backup-child.ts`), and it exits when that server does.
  */
 import { secretIn } from '../../common/io/cluster-secret.ts';
 import { createLog } from '../../common/io/log.ts';

@@ -17,11 +17,11 @@ const MISSING = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EPROTONOSUPPORT', 'ENOTFOUND'
 
 interface Wanted {
   readonly host: string;
-  /** As it is written. With `-` before it, the address may be missing. */
+  /** The address as written in `bind`. A leading `-` makes it optional. */
   readonly word: string;
 }
 
-/** None: the machine listens at its entry in `--servers`. */
+/** The addresses to bind. Empty if the machine listens on its entry in `--servers`. */
 export function bindOf({ config }: Setup): readonly Wanted[] {
   const { bind, servers, port, tlsRules } = config;
   if (tlsRules.isForServersOnly === true) return [wantedOf('127.0.0.1')];
@@ -35,7 +35,9 @@ function wantedOf(word: string): Wanted {
   return { host: HOSTS[name] ?? name, word };
 }
 
-/** The one at which the other machines arrive comes first. Rejects with a message for the user. */
+/**
+ * The hosts to listen on, starting with the host that other machines connect to. Rejects with a message for the user.
+ */
 export async function hostsOf(setup: Setup): Promise<readonly string[]> {
   const bind = await presentHostsOf(bindOf(setup));
   const hosts = setup.config.servers.map(({ host }) => host);

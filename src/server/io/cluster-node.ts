@@ -1,6 +1,6 @@
 /**
- * With `cluster-enabled yes`, a machine without `--servers` is a whole cluster. The nodes of a Redis Cluster would each become one,
- * and clients would find other data at each.
+ * Refuses to replace a single node of a Redis Cluster. With `cluster-enabled yes`, a machine without `--servers` is a
+ * whole cluster, so each node would become a separate cluster, and clients would see different data on each.
  */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';

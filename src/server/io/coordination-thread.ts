@@ -20,21 +20,21 @@ type Started = FromThread & { readonly kind: 'started' };
 export class CoordinationThread implements Coordination {
   readonly ports: ServerPorts;
   readonly users: readonly string[] | undefined;
-  /** As its own copy of the journal had it at the start. */
+  /** The state of dump loading at startup, according to the local copy of the journal. */
   readonly dump: DumpLoad | undefined;
   facts: ClusterFacts;
   onFacts = (): void => undefined;
-  /** Of the slave, once it runs. */
+  /** Returns the slave's metrics, once the slave runs. */
   figures = (): OwnFigures | undefined => undefined;
   accessLog: AccessLog | undefined;
   readonly #worker: Worker;
-  /** A client waits for each, so there are no more than clients may have open. */
+  /** Pending calls by number. A client waits for each, so the limit on open client commands bounds the map. */
   readonly #calls = new Map<number, (text: string | undefined) => void>();
   #lastCall = 0;
-  /** What the thread was told last. */
+  /** The settings last sent to the thread. */
   #tuning: SharedTuning | undefined;
 
-  /** Resolves when its ports are open. */
+  /** Resolves when the coordination server's ports are open. */
   static start(workerData: ThreadData, ending: Ending): Promise<CoordinationThread> {
     const worker = new Worker(new URL('./coordination-worker.js', import.meta.url), {
       name: 'coordination',

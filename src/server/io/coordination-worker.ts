@@ -29,7 +29,7 @@ const FACTS_EVERY_MS = 250;
 /** If a long command keeps the main thread busy, the metrics come without its figures. */
 const MEASURE_MS_MAX = 2_000;
 
-const { config, beside } = workerData as ThreadData; // As `coordination-thread.ts` has given it.
+const { config, beside } = workerData as ThreadData; // Passed in by `coordination-thread.ts`.
 const tell = (message: FromThread): void => parentPort?.postMessage(message);
 
 function fail(line: string): never {
@@ -40,7 +40,9 @@ function fail(line: string): never {
 
 const ending: Ending = { end: fail, fail, restart: fail };
 
-/** The main thread is asked once at a time. It answers with what it has then, so all who wait can share that. */
+/**
+ * The pending request for the main thread's metrics. The answer is current when sent, so all waiters share one request.
+ */
 let measuring: Promise<OwnFigures | undefined> | undefined;
 let onMeasured: (figures: OwnFigures | undefined) => void = () => undefined;
 
@@ -52,7 +54,7 @@ function figuresBeside(): Promise<OwnFigures | undefined> {
   return inTime(measuring, MEASURE_MS_MAX);
 }
 
-/** While a long command keeps the main thread busy, more refusals do not wait for its ACL LOG. They are left out. */
+/** The maximum number of ACL LOG entries queued for a busy main thread. Further entries are dropped. */
 const UNNOTED_MAX = 1_000;
 let unnoted = 0;
 

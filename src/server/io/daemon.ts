@@ -1,7 +1,8 @@
 /**
  * `daemonize yes`. Node cannot fork, so the program starts itself once more, in a session of its own.
  *
- * Unlike Redis, the command returns only when the server is ready, or with the status and the words of a start that has failed.
+ * Unlike Redis, the command returns only when the server is ready, or with the exit status and output of a failed
+ * start.
  */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
@@ -14,7 +15,9 @@ const VARIABLE = 'PIAZZA_IS_DAEMON';
 /** What marks a process as the daemon. */
 export const DAEMON_ENV = { [VARIABLE]: '1' };
 
-/** Whether this process is the one that was started so. It can be asked once, and those that it starts do not inherit it. */
+/**
+ * Whether this process is the daemon. Removes the mark so that children do not inherit it, and thus works only once.
+ */
 export function takeDaemonMark(): boolean {
   const isDaemon = process.env[VARIABLE] !== undefined;
   Reflect.deleteProperty(process.env, VARIABLE);
@@ -27,7 +30,7 @@ export function daemonize(input: Buffer | undefined): Promise<number> {
     detached: true,
     env: { ...process.env, ...DAEMON_ENV },
   });
-  // If it has ended before it could read, its status says so.
+  // If the daemon exits before reading its input, its exit status reports the failure.
   daemon.stdin.on('error', () => undefined).end(input);
   daemon.stderr.setEncoding('utf8').on('data', (text: string) => writeAll(2, text));
   return new Promise((resolve, reject) => {

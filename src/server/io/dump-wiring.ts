@@ -52,8 +52,9 @@ export async function untilLoaded(started: Started): Promise<void> {
 }
 
 /**
- * A machine whose folder is lost would take its own dump for one of Redis, and load it if the cluster were empty just then (S3). If
- * the order is refused, the next dump repeats it.
+ * Records that the cluster loads no more dumps. Otherwise a machine that lost its folder would mistake its own dump for
+ * a Redis dump, and load it if the cluster happened to be empty (S3). If the request is refused, the next dump repeats
+ * it.
  */
 async function endLoading({ config, slave, coordination, machines, log }: Started): Promise<void> {
   if (machines === 1 || slave.clients.dataset.dump !== undefined) return;

@@ -1,4 +1,4 @@
-/** Opens the ways in for clients that a machine has beside its first address: other addresses, `tls-port` and `unixsocket`. */
+/** Opens a machine's additional client listeners: further addresses, `tls-port` and `unixsocket`. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 
@@ -7,7 +7,7 @@ import { messageOf } from '../../common/util/thrown.ts';
 import type { RespServer } from '../../redis/protocol/io/server.ts';
 import type { Setup } from '../config/setup.ts';
 
-/** `hosts`: the server listens at the first one already. Rejects with a message for the user. */
+/** The server already listens on the first of `hosts`. Rejects with a message for the user. */
 export async function openEntrances(
   server: RespServer,
   hosts: readonly string[],

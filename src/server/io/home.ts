@@ -28,7 +28,7 @@ const HASH_DIGITS = 8;
 
 export const homeOf = ({ dir }: ServerConfig): string => resolve(dir, 'piazza-server');
 
-/** Makes what is missing. Throws with a message for the user if it cannot. */
+/** Creates the machine's folder, id and secret if they are missing. Throws with a message for the user on failure. */
 export function settle(config: ServerConfig, entry: Address | undefined): Machine {
   const home = homeOf(config);
   try {
@@ -36,7 +36,7 @@ export function settle(config: ServerConfig, entry: Address | undefined): Machin
     const own = entry ?? { host: hostname(), port: config.port };
     const name = (): string => uniqueNameOf(own, serversOf(config));
     const found = kept(join(home, 'id'), name);
-    // The slave's store has the name, too, and corrects a wrong one.
+    // The slave's store also holds the id, and a wrong id is later corrected from there.
     const id = isName(found) ? found : keep(join(home, 'id'), name());
     if (entry !== undefined || config.secretFile !== undefined)
       return { id, home, entry, secretFile: config.secretFile };
@@ -50,13 +50,13 @@ export function settle(config: ServerConfig, entry: Address | undefined): Machin
   }
 }
 
-/** Whether this directory has its id from that entry of `--servers`. */
+/** Whether this directory's id was derived from the given entry of `--servers`. */
 export function isEntryOfId(config: ServerConfig, entry: Address): boolean {
   const file = join(homeOf(config), 'id');
   return existsSync(file) && readFileSync(file, 'utf8').trim() === uniqueNameOf(entry, serversOf(config));
 }
 
-/** Undefined if there is no record that can be read. */
+/** Reads the file `joined`. Returns undefined if it is missing or unreadable. */
 export function keptJoining(config: ServerConfig, log: Log): Joining | undefined {
   const file = join(homeOf(config), 'joined');
   try {
@@ -76,10 +76,10 @@ export function keepJoining(config: ServerConfig, joining: Joining, log: Log): v
   }
 }
 
-/** For a file `id` that was damaged or lost. */
+/** Rewrites an `id` file that was damaged or lost. */
 export const correctId = (home: string, id: string): void => void keep(join(home, 'id'), id);
 
-/** Long names may differ only in what is cut off, as those of the pods of a StatefulSet do. */
+/** Appends a hash if truncated host names collide, as the pod names of a StatefulSet can. */
 function uniqueNameOf(own: Address, servers: readonly Address[]): string {
   const name = nameOf(own);
   if (!servers.some((other) => other.host !== own.host && nameOf(other) === name)) return name;
@@ -94,7 +94,7 @@ const nameOf = ({ host, port }: Address): string =>
       .slice(0, HOST_CHARACTERS_MAX) || 'host'
   }-${port}`;
 
-/** The line in a file, which is written if it is not there. A crash leaves all of it or nothing. */
+/** Reads a one-line file, creating it atomically if it is missing. */
 export function kept(file: string, make: () => string): string {
   try {
     return readFileSync(file, 'utf8').trim();

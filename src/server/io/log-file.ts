@@ -12,18 +12,21 @@ import { makeDirectory } from '../../storage/io/node-files.ts';
 export interface LogSettings {
   readonly logFormat: 'text' | 'json';
   readonly logLevel: LogLevel;
-  /** Undefined: standard error. */
+  /** The file to log to, or undefined for standard error. */
   readonly logFile: string | undefined;
 }
 
-/** Lines name users and clients, and scripts write what they like. A file that is there keeps its mode. */
+/**
+ * A new file is not world-readable, since it has user and client names and script output. An existing file keeps its
+ * mode.
+ */
 const append = (file: string, text: string): void => appendFileSync(file, text, { mode: 0o640 });
 
 export function logOf({ logFormat: format, logLevel: level, logFile }: LogSettings): Log {
   if (logFile === undefined) return createLog({ format, level });
   const write = (line: string): void => {
     try {
-      // Nobody else adds the day, as the journal of systemd would.
+      // Add the date, which systemd's journal would otherwise supply.
       append(logFile, format === 'text' ? `${new Date().toISOString().slice(0, 10)} ${line}` : line);
     } catch {
       writeToStandardError(line);
@@ -33,7 +36,7 @@ export function logOf({ logFormat: format, logLevel: level, logFile }: LogSettin
   const terminal = createLog({ format, level });
   return {
     ...log,
-    // Whoever has started the server sees why it ends.
+    // Errors also go to the terminal, so that whoever started the server sees why it exits.
     error: (text, fields) => {
       log.error(text, fields);
       terminal.error(text, fields);
@@ -41,7 +44,9 @@ export function logOf({ logFormat: format, logLevel: level, logFile }: LogSettin
   };
 }
 
-/** Why no line could be written. Its directory is made, since that is often `dir`, which need not be there yet. */
+/**
+ * An error message if the log file is not writable. Creates its directory, which is often `dir` and may not exist yet.
+ */
 export function logFileComplaint({ logFile }: LogSettings): string | undefined {
   if (logFile === undefined) return undefined;
   try {

@@ -9,7 +9,7 @@ import type { ServerConfig } from '../../common/config/schema.ts';
 import { probePort } from '../../common/io/link.ts';
 import { DISTANCES, serversOf } from '../parts.ts';
 
-/** A machine that does not answer so soon is taken to be down. */
+/** A machine that does not answer within this time counts as down. */
 const PROBE_MS = 500;
 
 /** Rejects with a message for the user if this machine would found a cluster beside one that runs alone. */
@@ -29,7 +29,10 @@ export async function refuseSecondCluster(
   );
 }
 
-/** A machine with a list opens the port of its coordination server before that for reads. */
+/**
+ * A machine with `--servers` opens its coordination port before its read port. So if only the latter is open, it runs
+ * alone.
+ */
 const runsAlone = async ({ host, port }: Address): Promise<boolean> =>
   (await probePort(host, port + DISTANCES.reads, PROBE_MS)) === 'open' &&
   (await probePort(host, port + DISTANCES.coordination, PROBE_MS)) === 'refused';

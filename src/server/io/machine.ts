@@ -44,7 +44,7 @@ import { applySettings } from './shown-settings.ts';
 import { stopMachine } from './stopping.ts';
 
 interface MachineDeps {
-  /** Undefined: it was started without one. */
+  /** The `redis.conf`, if the server was started with one. */
   readonly file: MainFile | undefined;
   readonly log: Log;
   readonly ending: Ending;
@@ -59,7 +59,7 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
   const [bind, ...otherHosts] = hosts;
   const config = { ...setup.config, bind };
   const home = homeOf(config);
-  // A Redis that has the port may be writing its dump. That would be missed, or look older than the store.
+  // A Redis that still holds the port may be writing its dump, which would then be missed or look older than the store.
   await refuseTakenPort(hostOf(config, entry), config.port);
   const found = await findRedisFiles(setup, home);
   const machine = settle(config, entry);
@@ -99,7 +99,7 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
   writeProbeFile(parts.coordination.host, httpPort, config.tlsCert !== undefined, log);
   const loaded = untilLoaded(started).catch((error: unknown) => onLoadFailure(error, signal, ending));
   const mayLoad = files.areExpected || isLoadingAt(coordination.dump, machine.id);
-  // With several machines, commands wait for the others.
+  // With several machines and nothing to load, report ready at once: commands wait for the other machines.
   const served = config.servers.length > 1 && !mayLoad ? Promise.resolve() : loaded;
   void served.then(() => {
     if (signal.aborted) return;

@@ -1,4 +1,4 @@
-/** Transfers that a machine runs at its own port. They may do everything, also while other clients get LOADING. */
+/** Runs backups and restores against the machine's own port, with all permissions, even while clients get LOADING. */
 import { rm } from 'node:fs/promises';
 import type { ConnectionOptions } from 'node:tls';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -18,7 +18,7 @@ import { processWorld } from '../../transfer/process-world.ts';
 import { Restore, type RestoreOptions } from '../../transfer/restore.ts';
 import { openDumpSink } from '../saving/io/dump-sink.ts';
 
-/** A disk that is busy with the dump may take its time, and nobody sits in front of it. */
+/** Generous, because the dump may keep the disk busy, and no user is waiting. */
 const TIMEOUT_MS = 60_000;
 const AGAIN_MS = 200;
 
@@ -37,7 +37,10 @@ interface Outcome {
 
 export interface OwnClientOptions {
   readonly address: Address;
-  /** How servers connect, if they have a secret: the port may refuse plain text, and ask clients for a certificate. */
+  /**
+   * The server-to-server TLS options, if there is a secret. The port may refuse plain text and demand client
+   * certificates.
+   */
   readonly tls: ConnectionOptions | undefined;
   readonly login: OwnLogin;
   readonly signal: AbortSignal;
@@ -62,7 +65,7 @@ export class OwnClient {
     this.#trouble = new SeldomLine(log);
   }
 
-  /** Whether there is a key or a function. It asks until the cluster answers. */
+  /** Whether the cluster has any key or function. Retries until the cluster answers. */
   async hasData(): Promise<boolean> {
     const { signal } = this.#options;
     for (;;) {
@@ -92,7 +95,10 @@ export class OwnClient {
     });
   }
 
-  /** Writes to standard output. Like a dump of Redis it has no users, whose passwords its reader may not be allowed to see. */
+  /**
+   * Writes a backup to standard output. Like a Redis dump it omits users, whose passwords the reader may not be allowed
+   * to see.
+   */
   backup(): Promise<Outcome> {
     return this.#run(async (context) => (await backUp(context, '-', WITHOUT_USERS)).lacks.length === 0);
   }

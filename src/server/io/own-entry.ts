@@ -1,4 +1,4 @@
-/** Finds this machine in `--servers`, at a start without a record that holds (`place.ts`). */
+/** Finds this machine in `--servers`, if there is no valid record from an earlier start (`place.ts`). */
 import { hostname, networkInterfaces } from 'node:os';
 
 import { type Address, formatAddress, isAnyHost, isLoopback } from '../../common/address.ts';
@@ -13,11 +13,14 @@ export function candidatesOf(config: ServerConfig): readonly Address[] {
   const list = servers.map(formatAddress);
   const twice = list.find((entry, at) => list.indexOf(entry) !== at);
   if (twice !== undefined) throw new Error(`--servers names ${twice} twice`);
-  // Behind NAT the port in the list must be the same, because all others follow from it.
+  // Even behind NAT the listed port must equal `--port`, because all other ports are derived from it.
   return servers.filter(({ port }) => port === config.port);
 }
 
-/** Undefined if there is no list. Rejects with a message for the user if no entry fits, or several. */
+/**
+ * This machine's entry, or undefined without `--servers`. Rejects with a message for the user unless exactly one
+ * matches.
+ */
 export async function ownEntryOf(config: ServerConfig): Promise<Address | undefined> {
   const { bind, advertise, port } = config;
   const list = serversOf(config).map(formatAddress);
@@ -36,7 +39,7 @@ export async function ownEntryOf(config: ServerConfig): Promise<Address | undefi
     isEntryOfId(config, { host, port }) &&
     local.includes(names.keptOf(host)[0] ?? '') &&
     (isHostname(host) || !candidates.some((other) => isHostname(other.host)));
-  // The surest sign comes first. Names need not have an address yet, as those of pods that are just starting.
+  // The most reliable test comes first. Names may not resolve yet, for example those of pods that are just starting.
   const signs: readonly ((host: string) => boolean | Promise<boolean>)[] = [
     (host) => host === advertise,
     (host) => host === bind,

@@ -1,4 +1,7 @@
-/** This machine's entry in `--servers`, and where it listens: by its record if that holds (`../joining.ts`), or else by DNS. */
+/**
+ * Finds this machine's entry in `--servers` and its listening hosts: from its record if still valid (`../joining.ts`),
+ * or else by DNS.
+ */
 import { hostname, networkInterfaces } from 'node:os';
 
 import { type Address, isAnyHost } from '../../common/address.ts';
@@ -11,9 +14,11 @@ import { keepJoining, keptJoining } from './home.ts';
 import { candidatesOf, ownEntryOf } from './own-entry.ts';
 
 interface Found {
-  /** Undefined if there is no list. */
+  /** This machine's entry, or undefined without `--servers`. */
   readonly entry: Address | undefined;
-  /** The first one has all ports of the machine, and the others only those for clients. None: that of its entry. */
+  /**
+   * The hosts to listen on. The first gets all ports, the others only client ports. If empty, the entry's host is used.
+   */
   readonly hosts: readonly string[];
   /** To be called when the cluster has accepted this machine. An entry that it refuses is never recorded. */
   readonly onJoined: () => void;
@@ -42,7 +47,7 @@ async function lookUpPlace(setup: Setup, here: Situation, log: Log): Promise<Fou
   return { entry, hosts, onJoined };
 }
 
-/** An address stands for itself. */
+/** The remembered addresses of a host, plus the host itself in case it is an IP address. */
 const knownAddressesOf = (host: string): readonly string[] => [...names.keptOf(host), host];
 
 const situationOf = (setup: Setup): Situation => ({

@@ -5,7 +5,7 @@ import { dialHost } from '../../common/address.ts';
 import type { Log } from '../../common/io/log.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 
-/** A port of 0 says that there is none. */
+/** Port 0 means that there is no HTTP port. */
 export function writeProbeFile(host: string, port: number, isTls: boolean, log: Log): void {
   const file = process.env['PIAZZA_PROBE_FILE'];
   if (!file) return;

@@ -17,7 +17,9 @@ export function announceReadiness({ config, redis, isPlainOff }: Setup, log: Log
   }
 }
 
-/** The log has it, too. But a program that reads only standard output would wait for ever. */
+/**
+ * Repeats a fatal error from the log on standard output. A program that reads only there would otherwise wait forever.
+ */
 export function announceFailure({ config, redis }: Setup, why: string): void {
   if (config.logFile === undefined && !isDaemonWanted(redis) && !isatty(1))
     sayAsRedis(`# ${oneLine(why)} (fatal error)`);

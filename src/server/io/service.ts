@@ -8,7 +8,7 @@ import { hasRestarted } from '../../common/io/restart.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
 import type { RedisSettings } from '../config/redis-settings.ts';
 
-/** That of Redis, for a daemon without `pidfile`. */
+/** Redis' default for a daemon without `pidfile`. */
 const DAEMON_PID_FILE = '/var/run/redis.pid';
 
 const NOTIFY_MS_MAX = 2_000;
@@ -17,7 +17,7 @@ type Manager = 'systemd' | 'upstart';
 
 const VARIABLES: Readonly<Record<Manager, string>> = { upstart: 'UPSTART_JOB', systemd: 'NOTIFY_SOCKET' };
 
-/** The one that is asked for, if it has started this process. */
+/** The service manager that `supervised` asks for, if it has started this process. */
 function managerOf({ supervised }: RedisSettings): Manager | undefined {
   const managers: readonly Manager[] = ['upstart', 'systemd'];
   return managers.find(
@@ -43,7 +43,10 @@ export class Service {
       log.warn(`supervised ${supervised} has no effect, since ${VARIABLES[supervised]} is not set`);
   }
 
-  /** Its directory and its ports are its own now, so the file is not that of a server that runs. */
+  /**
+   * Writes the pidfile. This process now holds the directory and ports, so an existing file belongs to no running
+   * server.
+   */
   started(): void {
     const file = this.#redis.pidfile || (isDaemonWanted(this.#redis) ? DAEMON_PID_FILE : undefined);
     if (file === undefined) return;
@@ -56,7 +59,7 @@ export class Service {
   }
 
   ready(): void {
-    // Upstart lets it go on only once.
+    // Upstart resumes a stopped process only once, so not after a restart.
     if (this.#manager === 'upstart' && !hasRestarted()) process.kill(process.pid, 'SIGSTOP');
     this.#notify('READY=1');
   }
@@ -69,13 +72,13 @@ export class Service {
     if (this.#manager !== 'systemd') return;
     this.#attempt(`tell systemd ${state}`, () => {
       const koffi = native();
-      // That comes from another process, so the unit needs NotifyAccess=all.
+      // `systemd-notify` is another process, so the unit needs NotifyAccess=all.
       if (koffi === undefined) execFileSync('systemd-notify', [state], { timeout: NOTIFY_MS_MAX });
       else sendDatagram(koffi, process.env[VARIABLES.systemd] ?? '', state);
     });
   }
 
-  /** As in Redis, the server goes on if one of these fails. */
+  /** Runs an action and logs any failure. As in Redis, the server keeps running. */
   #attempt(what: string, action: () => void): boolean {
     try {
       action();
@@ -102,7 +105,7 @@ const MSG_DONTWAIT = 0x40;
 /** Node has no datagrams for Unix sockets. See sd_notify(3): an address that begins with `@` is in the abstract namespace. */
 function sendDatagram(koffi: Koffi, path: string, text: string): void {
   const library = koffi.load('');
-  const find = (definition: string): Call => library.func(definition) as Call; // As it is declared there.
+  const find = (definition: string): Call => library.func(definition) as Call; // Typed by the C declaration.
   const sendTo = find('long sendto(int, void *, size_t, int, void *, uint32_t)');
   const address = Buffer.concat([
     Buffer.from(Uint16Array.of(AF_UNIX).buffer),

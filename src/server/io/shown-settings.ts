@@ -1,4 +1,4 @@
-/** Puts into force the settings that concern the connections of clients, and tells CONFIG of all, under the names of Redis. */
+/** Applies the settings for client connections, and registers all settings with CONFIG under their Redis names. */
 import type { Log } from '../../common/io/log.ts';
 import { clientsMaxOf, filesMax } from '../../redis/protocol/io/open-files.ts';
 import type { RespServer } from '../../redis/protocol/io/server.ts';
@@ -23,9 +23,9 @@ interface ShownSettingsDeps {
   readonly file: MainFile | undefined;
   readonly home: string;
   readonly coordination: CoordinationThread;
-  /** The address that it listens on if there is no `bind`. */
+  /** The address that the server listens on if there is no `bind`. */
   readonly host: string;
-  /** Where the dump is written, and the settings that say when. */
+  /** The directory for dumps. `live` has the settings that decide when they are written. */
   readonly dir: string;
   readonly live: Readonly<Record<string, Live>>;
 }
@@ -54,7 +54,7 @@ export function applySettings(
       `maxclients is ${allowed} instead of ${maxclients}, because this process may not open more files: raise ulimit -n, or LimitNOFILE=`,
     );
   server.closeIdleAfter(Number(timeout) * 1_000);
-  // What has no effect is shown as it was given, as after CONFIG SET.
+  // Settings without effect are shown as they were given, as after CONFIG SET.
   settings.startWith([...[...passedOver].filter(([name]) => isIdle(firstNameOf(name))), ...setup.tuned]);
   const limitBulks = (bytes: string): void => {
     server.limitBulks(Number(bytes));
@@ -97,13 +97,13 @@ export function applySettings(
   settings.rewrites.attach(conf);
 }
 
-/** `--log-level` may have overruled the line. */
+/** The effective `loglevel`, which `--log-level` may have overridden. */
 const loglevelIn = ({ config, redis }: Setup): readonly [string, string] =>
   levelOf(redis.loglevel) === config.logLevel ? [LOGLEVEL, redis.loglevel] : loglevelFor(config.logLevel);
 
 const isIdle = (name: string): boolean => idle.some(([one]) => one === name);
 
-/** In the words of Redis. */
+/** Redis' error text if `maxclients` exceeds the open file limit. */
 function tooManyFiles(wanted: string): string | undefined {
   const possible = clientsMaxOf(filesMax(), Number(wanted));
   return possible < Number(wanted)

@@ -4,8 +4,8 @@
  *     the others can go on    the slave steps down ─► clients are closed ─► the slave ─► the coordination server
  *     they cannot                                     clients are closed ─► the coordination server ─► the slave
  *
- * In the second case nobody may be left to take this slave out of its partitions. Otherwise the newest data would be on one
- * machine only, and the other two could not go on when they are the first to come back.
+ * In the second case the coordination server stops first, so that it cannot remove this slave from its partitions.
+ * Otherwise the newest data would be on one machine only, and the other two could not continue if they came back first.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -20,7 +20,7 @@ const LOOK_MS = 10;
 export interface Stopped {
   readonly coordination: Pick<CoordinationThread, 'isDispensable' | 'stop'>;
   readonly slave: Pick<RunningSlave, 'stepDown' | 'hasSteppedDown' | 'dismissClients' | 'close'>;
-  /** The longest wait for the slave to step down; 0: it does not try. */
+  /** The longest wait for the slave to step down. With 0, it does not step down. */
   readonly boundMs: number;
   readonly log: Pick<Log, 'warn'>;
   readonly saves?: Pick<Saves, 'end'>;

@@ -16,7 +16,7 @@ export interface ThreadData {
   readonly beside: SlaveId;
 }
 
-/** The settings that CONFIG SET changes at the slave, and by which the coordination server goes, too. */
+/** The settings that CONFIG SET changes at the slave, and that the coordination server also uses. */
 export interface SharedTuning {
   readonly logLevel: LogLevel;
   readonly replicasToWrite: number | undefined;
@@ -26,18 +26,18 @@ export interface SharedTuning {
 export type Call =
   | { readonly kind: 'admin'; readonly words: readonly string[]; readonly by: string }
   | { readonly kind: 'users'; readonly request: UsersRequest; readonly by: string }
-  /** What the configuration says of them after CONFIG REWRITE. */
+  /** The users that the configuration declares after CONFIG REWRITE. */
   | { readonly kind: 'rewritten'; readonly users: DeclaredUsers }
   | { readonly kind: 'rewrite-step'; readonly step: RewriteStep }
-  /** After CONFIG SET. */
+  /** The settings after CONFIG SET. */
   | { readonly kind: 'settings'; readonly tuning: SharedTuning }
   | { readonly kind: 'libraries'; readonly change: LibrariesChange; readonly by: string }
   | { readonly kind: 'dump'; readonly change: DumpLoad }
   /** The answer is `yes` if the other servers could lead the cluster without this one. */
   | { readonly kind: 'is-dispensable' }
-  /** What `measure` has asked for. */
+  /** The answer to `measure`. */
   | { readonly kind: 'measured'; readonly figures: OwnFigures | undefined }
-  /** A `refused` is in the log. */
+  /** Confirms that a `refused` entry was added to ACL LOG. */
   | { readonly kind: 'noted' }
   | { readonly kind: 'stop'; readonly why: string };
 
@@ -61,5 +61,5 @@ export type FromThread =
   | { readonly kind: 'refused'; readonly entry: Refused }
   /** A reply in RESP, or why a change was refused. */
   | { readonly kind: 'answer'; readonly number: number; readonly text: string | undefined }
-  /** It cannot start, or cannot go on. The line says what to do. */
+  /** The coordination server cannot start or continue. `line` tells the user what to do. */
   | { readonly kind: 'failed'; readonly line: string };

@@ -4,6 +4,9 @@ const ENDING = /^(|\.\d+\.(base|incr)\.(rdb|aof))$/;
 
 export const MANIFEST_ENDING = '.manifest';
 
-/** A base or an increment. Redis 7 takes the single file of an earlier version as its base, under the same name. */
+/**
+ * Whether `name` is a base or incremental file. Redis 7 adopts an earlier version's single file as its base, under the
+ * same name.
+ */
 export const isPartOf = (appendfilename: string, name: string): boolean =>
   name.startsWith(appendfilename) && ENDING.test(name.slice(appendfilename.length));

@@ -1,6 +1,6 @@
 /**
- * What a machine does next while a new cluster chooses among the files of its machines (protocol S3). It does not know what
- * those are, or how they are loaded.
+ * Decides a machine's next step while a new cluster chooses whose Redis files to load (protocol S3). Reading and
+ * loading the files happens elsewhere.
  */
 import {
   type Age,
@@ -19,7 +19,7 @@ export const START_MS = 3_000;
 
 export type Choice =
   | { readonly kind: 'load' }
-  /** Another machine has gone on. */
+  /** Another machine is loading, or loading is over. */
   | { readonly kind: 'leave' }
   /** `why`: for the log, if somebody may have to act. */
   | { readonly kind: 'wait'; readonly why?: string };
@@ -27,7 +27,7 @@ export type Choice =
 interface Chooser {
   readonly id: string;
   readonly machines: number;
-  /** Since its own offer. */
+  /** The time since this machine made its offer. */
   readonly waitedMs: number;
 }
 

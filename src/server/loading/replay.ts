@@ -18,19 +18,19 @@ import { isOnIndex, translated } from '../../transfer/indexes/logged-commands.ts
 
 export type Step =
   | { readonly kind: 'write'; readonly partition: number; readonly command: Part }
-  /** For every partition. */
+  /** A flush goes to every partition. */
   | { readonly kind: 'flush'; readonly command: Part }
   | { readonly kind: 'function'; readonly args: readonly Buffer[] };
 
 export interface ReplayOptions {
   readonly partitions: number;
   readonly databases: number;
-  /** A file has the names that `rename-command` has given. All in lower case. */
+  /** Maps a logged name, which `rename-command` may have changed, to the real name. Both are in lower case. */
   readonly realNameOf: (name: string) => string;
   readonly sha1: (text: Buffer) => string;
 }
 
-/** Beyond that, the texts of scripts are forgotten, and an EVALSHA of one is refused. */
+/** The limit on remembered script texts. Further scripts are not kept, and their EVALSHA is refused. */
 const SCRIPT_BYTES_MAX = 64 << 20;
 
 const NAME_BYTES_MAX = 256;
@@ -59,7 +59,7 @@ export class Replay {
     this.#database = 0;
   }
 
-  /** @throws ApplyError if Piazza cannot do it. */
+  /** @throws ApplyError if Piazza cannot execute the command. */
   stepsOf(logged: readonly Buffer[]): readonly Step[] {
     const written = nameIn(logged[0]);
     const name = OTHER_NAMES.get(written) ?? this.#options.realNameOf(written);
@@ -99,7 +99,7 @@ export class Replay {
 
   #write(args: readonly Buffer[]): readonly Step[] {
     const checked = checkCommand(args);
-    // The error about an unknown command goes on with its arguments.
+    // Strip the arguments that the error about an unknown command lists.
     if (checked instanceof Failure) throw new ApplyError(checked.text.replace(/^ERR |, with args.*/gs, ''));
     const { spec } = checked;
     const command = { spec, args, database: this.#database };
@@ -134,8 +134,8 @@ export class Replay {
 }
 
 /**
- * Whether Redis fails in the same way on the same data. It goes on then, and so does the replay. After any other error Piazza would
- * lack what Redis has.
+ * Whether Redis would fail in the same way on the same data. Redis then skips the command, and so does the replay.
+ * After any other error, Piazza would lack data that Redis has.
  */
 export const failsInRedis = (error: string): boolean =>
   /^(WRONGTYPE|BUSYKEY|BUSYGROUP|NOGROUP) |^ERR (no such key|index out of range|(hash )?value is not an? |increment |The ID specified in XADD)/.test(

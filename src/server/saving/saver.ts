@@ -1,12 +1,13 @@
 /**
- * Decides when this machine writes a dump, and knows how far that has come. It is free of I/O, and does not know how one is written.
+ * Decides when this machine writes a dump, and tracks its progress. The writing itself and all other I/O happen
+ * elsewhere.
  *
  *     SAVE, BGSAVE, BGREWRITEAOF, SHUTDOWN ─► the next job ─► running ─► done, failed or cancelled
  *     a tick, if `schedule.ts` says so ───────────────────────▲
  *
  * Invariants
  *   1. One job runs at a time, and one waits at most.
- *   2. Whoever asks gets a dump that begins after the request. One that nobody has asked for is cancelled for that.
+ *   2. Every request gets a dump that begins after it. A running scheduled dump is cancelled to make way.
  *   3. LASTSAVE and the count of changes move only when the file has its name.
  */
 import { Failure, OK, type Reply, Simple } from '../../common/reply.ts';
@@ -29,9 +30,12 @@ export interface SaverDeps {
   changes(): number;
   /** Whether the cluster has only a part of its data, while that is loaded or moved in. */
   isFilling(): boolean;
-  /** Calls `then` once, and later: with why it has failed. Returns how to cancel it. `isLast`: the process is about to end. */
+  /**
+   * Starts a dump, and returns a function that cancels it. Calls `then` once, asynchronously, with the reason for any
+   * failure. `isLast` means that the process is about to exit.
+   */
   write(targets: Targets, isLast: boolean, then: (failure: string | undefined) => void): () => void;
-  /** Holds back the writes of clients. Returns how to let them go on. */
+  /** Pauses client writes. Returns a function that resumes them. */
   pauseWrites(): () => void;
 }
 
@@ -42,13 +46,13 @@ export interface SaverSettings {
   readonly hasName: boolean;
 }
 
-/** What the files have when the server begins to serve. */
+/** The state of the dump files when the server begins to serve. */
 export interface Beginning {
-  /** Of the dump, in ms since 1970. Undefined: there is none, or it was just loaded. */
+  /** When the dump was written, in ms since 1970. Undefined if there is no dump, or it was just loaded. */
   readonly savedAt: number | undefined;
-  /** The count of changes just then. */
+  /** The change count when serving begins. */
   readonly changes: number;
-  /** `behind`: by an unknown number of changes. `foreign`: they are of other data. */
+  /** `behind`: the files lack an unknown number of changes. `foreign`: they hold a different data set. */
   readonly files: 'current' | 'behind' | 'foreign';
 }
 
@@ -56,7 +60,7 @@ type Reason = 'save' | 'bgsave' | 'rewrite' | 'schedule' | 'stop';
 
 interface Job {
   readonly reasons: Set<Reason>;
-  /** A client waits for each. */
+  /** The callbacks of the clients that wait for this job. */
   readonly waiting: ((failure: string | undefined) => void)[];
 }
 
@@ -86,15 +90,15 @@ export class Saver implements Saving {
   readonly #deps: SaverDeps;
   readonly #dumps: Outcomes = { count: 0, isOk: true, tookMs: undefined };
   readonly #rewrites: Outcomes = { count: 0, isOk: true, tookMs: undefined };
-  /** Of `dbfilename`: when it was written, by the wall clock, and the count of changes that it has. */
+  /** The wall-clock time and change count of the last dump to `dbfilename`. */
   #saved: { readonly at: number; readonly changes: number };
-  /** The same for the schedule, by the monotonic clock. Undefined until the server serves. */
+  /** The monotonic time and change count of the last dump, for the schedule. Undefined until the server serves. */
   #written: { readonly at: number; readonly changes: number } | undefined;
   #restUntil = -Infinity;
   #running: Running | undefined;
   #next: Job | undefined;
   #isStopping = false;
-  /** SHUTDOWN NOSAVE. As in Redis, that does not concern the append-only files. */
+  /** Set by SHUTDOWN NOSAVE. As in Redis, it does not affect the append-only files. */
   #isNosave = false;
   #isRewriteDue = false;
 
@@ -170,7 +174,10 @@ export class Saver implements Saving {
     return new Simple('Background append only file rewriting started');
   }
 
-  /** CONFIG SET is taken during a load, too. A part of the data must not replace the files from which the rest is to come. */
+  /**
+   * CONFIG SET also works during a load. The rewrite then waits, so that partial data never replaces the files being
+   * loaded.
+   */
   setAppendOnly(isOn: boolean): void {
     this.#isRewriteDue = isOn && (this.#isRewriteDue || !this.settings.isAppendOnly);
     this.settings.isAppendOnly = isOn;
@@ -183,7 +190,10 @@ export class Saver implements Saving {
     this.rewrite();
   }
 
-  /** Of several machines, one without a majority could not stop if it waited for a dump. So there only SAVE does. */
+  /**
+   * With several machines, only SHUTDOWN SAVE waits for a dump. Otherwise a machine without a majority could never
+   * stop.
+   */
   beforeShutdown(lastDump: LastDump, then: (isDone: boolean) => void): void {
     this.#isNosave = lastDump === 'nosave';
     if (lastDump === 'save' && !this.#deps.isFilling()) this.#saveLast(['stop', 'save'], then);
@@ -208,7 +218,7 @@ export class Saver implements Saving {
     this.#saveLast(['stop'], then);
   }
 
-  /** The only machine takes no more writes, so that the dump has all. Those that were under way may need a second one. */
+  /** A single machine pauses writes, so that the last dump is complete. Writes in flight may require a second dump. */
   #saveLast(reasons: readonly Reason[], then: (isDone: boolean) => void): void {
     const isAlone = this.#deps.machines === 1;
     const resume = isAlone ? this.#deps.pauseWrites() : undefined;

@@ -18,9 +18,9 @@ type Env = Readonly<Record<string, string | undefined>>;
 
 /** The file that the command line names. */
 export interface MainFile {
-  /** It is absolute. */
+  /** The absolute path. */
   readonly path: string;
-  /** What the same command line would say if the file had this content. */
+  /** The setup that the same command line would produce if the file had this content. */
   setupWith(bytes: Buffer): ReturnType<typeof setupOf>;
 }
 
@@ -44,7 +44,7 @@ const EPILOGUE =
   `include, user, rename-command, ${redisNames.join(', ')}.\n\n` +
   'The options above can also be set in the environment (PIAZZA_PORT for --port); the command line wins, then the environment, then the file.';
 
-/** It prints nothing, and does not end the process. */
+/** Neither prints anything nor ends the process. */
 export function readServerCommandLine(argv: readonly string[], env: Env): Outcome {
   const wrong = wrongWords(argv, env);
   if (wrong.length > 0) return { kind: 'complaints', complaints: wrong };

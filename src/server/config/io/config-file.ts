@@ -1,8 +1,8 @@
 /**
  * The `redis.conf` of a machine, as CONFIG REWRITE writes it (`redis/session/config/rewrites.ts`).
  *
- * The file `rewritten` in the machine's folder has the version of the last rewrite, and the names of its settings. It is written
- * second, so the time of its last change is not before that of the `redis.conf`, unless somebody else has edited that.
+ * The file `rewritten` in the machine's folder holds the version of the last rewrite and the names of its settings. It
+ * is written after `redis.conf`, so `redis.conf` is newer only if somebody else has edited it.
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -30,12 +30,15 @@ import { FILE_BYTES_MAX } from './files.ts';
 import { contentOf, keepText, replaceFile } from './replacement.ts';
 
 interface RedisConfDeps {
-  /** With which the machine has started. */
+  /** The setup that the machine started with. */
   readonly setup: Setup;
   readonly home: string;
   readonly settings: Settings;
   readonly accounts: Accounts;
-  /** It goes by what the configurations say of the users and `maxmemory` whenever a machine starts (protocol, S4 and M8). */
+  /**
+   * Is told of rewrites, because it applies the configured users and `maxmemory` whenever a machine starts (protocol,
+   * S4 and M8).
+   */
   readonly coordination: {
     adoptUsers(users: DeclaredUsers): void;
     noteRewrite(step: RewriteStep): Promise<void>;
@@ -48,7 +51,7 @@ export class RedisConf implements ConfigFile {
   readonly #file: MainFile;
   readonly #deps: RedisConfDeps;
   readonly #record: string;
-  /** By the file as it was last read or written. */
+  /** The setup according to the file as last read or written. */
   #setup: Setup;
 
   constructor(file: MainFile, deps: RedisConfDeps) {
@@ -95,14 +98,19 @@ export class RedisConf implements ConfigFile {
     }
   }
 
-  /** Without what another machine, of a later version perhaps, may send and this one would not start with. */
+  /**
+   * The settings to rewrite. Omits any from another machine, perhaps a newer one, that this machine could not start
+   * with.
+   */
   #namesFor({ values }: Rewrite): readonly string[] {
     return [
       ...new Set([...normalFormsOf(values).map(([name]) => name), ...this.#deps.settings.changedNames]),
     ];
   }
 
-  /** What clients have set since that rewrite stays out, or the files would differ. */
+  /**
+   * The values to write. Changes that clients made after the rewrite are omitted, or the machines' files would differ.
+   */
   #valuesOf({ values }: Rewrite): readonly Named[] {
     const { settings } = this.#deps;
     return normalFormsOf(values).map(([name, value]) => [
@@ -115,7 +123,7 @@ export class RedisConf implements ConfigFile {
     return names.map((name) => [name, this.#deps.settings.shownOf(name)]);
   }
 
-  /** Rejects with an Error for a person, which has no value of any setting. */
+  /** Rejects with a message for the user, which never contains a setting's value. */
   async #edit(wanted: readonly Named[], writtenAt: number): Promise<void> {
     const { settings, accounts, coordination } = this.#deps;
     const { path, bytes } = await contentOf(this.#file.path);
@@ -139,8 +147,9 @@ export class RedisConf implements ConfigFile {
   }
 
   /**
-   * The command line wins over the file. A file with mistakes will say what is in force once they are mended.
-   * @throws an Error for a person.
+   * The `maxmemory` settings that the next start will use. The command line overrides the file. A file with errors is
+   * assumed to hold the current settings once it is fixed.
+   * @throws an Error with a message for the user.
    */
   #maxmemoryAtStart(after: ReturnType<MainFile['setupWith']>): Maxmemory {
     if (!('complaints' in after)) return maxmemoryOf(after.config);
@@ -149,11 +158,11 @@ export class RedisConf implements ConfigFile {
     return maxmemoryOf(mended.config);
   }
 
-  /** `known`: the number of mistakes that the file has had before. @throws an Error for a person. */
+  /** `known` is the number of errors that the file already had. @throws an Error with a message for the user. */
   #check(after: ReturnType<MainFile['setupWith']>, known: number, values: readonly Named[]): void {
     if ('complaints' in after && after.complaints.length > known)
       throw new Error(`the server would not start with it: ${after.complaints.join('; ')}`);
-    // At a start, such a value is refused, or raises the number of replicas.
+    // At startup, a value above the number of followers is refused, or raises the number of replicas.
     const wanted = this.#deps.settings.tuningWith(values).replicasToWrite ?? 0;
     if (wanted > followersOf(this.#deps.setup.config))
       throw new Error(`min-replicas-to-write ${wanted} is more than there are replicas: lower it first`);
@@ -178,7 +187,7 @@ export class RedisConf implements ConfigFile {
   }
 }
 
-/** 0 for a file that is not there. As in Redis, a `redis.conf` that was deleted is made anew. */
+/** A file's modification time, or 0 if it is missing. As in Redis, a deleted `redis.conf` is recreated. */
 const changedAtMs = (path: string): number =>
   Math.floor(statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0);
 

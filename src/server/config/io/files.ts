@@ -8,7 +8,7 @@ import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { matchesExactly } from '../../../redis/commands/glob.ts';
 import { type Complaint, complaintAbout, type Directive, directivesIn } from '../directives.ts';
 
-/** The file of Redis has 120 KB with all its comments. More is something else, such as a dump. */
+/** Redis' sample file has 120 KB with all its comments. A file above this limit is something else, such as a dump. */
 export const FILE_BYTES_MAX = 1024 * 1024;
 
 /** Files that each include the next one twice would never come to an end. */
@@ -16,7 +16,7 @@ const FILES_MAX = 256;
 
 const INPUT_WAIT_MS = 10;
 
-/** Up to the end. @throws an Error for a person. */
+/** Reads to the end of the file. @throws an Error with a message for the user. */
 export function bytesOf(descriptor: number): Buffer {
   const bytes = Buffer.alloc(FILE_BYTES_MAX + 1);
   let length = 0;
@@ -41,13 +41,13 @@ function readSome(descriptor: number, into: Buffer): number {
 /** Gathers directives in their order, each `include` replaced by what it names. */
 export class ConfigFiles {
   readonly directives: (Directive | Complaint)[] = [];
-  /** Those that are being read, each included by the one before. */
+  /** The stack of files being read, each included by the one before. */
   readonly #open: string[] = [];
   #files = 0;
   /** Redis changes its directory at `dir`, and a relative `include` begins there. */
   #dir = '.';
 
-  /** `by`: the directive that names it. */
+  /** `by` is the `include` directive that names the file. */
   addFile(name: string, by?: Directive): void {
     const complain = (why: string): void =>
       void this.directives.push(by === undefined ? `${name}: ${why}` : complaintAbout(by, `${name}: ${why}`));
@@ -103,7 +103,9 @@ function contentOf(name: string): { readonly identity: string; readonly bytes: B
 
 const WILDCARD = /[*?[]/;
 
-/** As glob(3) finds them: in order, and hidden ones only for a pattern that begins with a dot. None is no error. */
+/**
+ * Matches files like glob(3): sorted, and hidden files only if the pattern begins with a dot. The result may be empty.
+ */
 function filesMatching(pattern: string): readonly string[] {
   let found: readonly string[] = ['/'];
   for (const part of pattern.split('/')) {

@@ -10,19 +10,19 @@ function ifMissing(error: unknown): undefined {
   return undefined;
 }
 
-/** Behind any link. A file that is not there is empty. */
+/** A file's real path, after following symbolic links, and its content. A missing file counts as empty. */
 export async function contentOf(name: string): Promise<{ readonly path: string; readonly bytes: Buffer }> {
   const path = (await realpath(name).catch(ifMissing)) ?? name;
   return { path, bytes: (await readFile(path).catch(ifMissing)) ?? Buffer.alloc(0) };
 }
 
-/** It leaves alone a file that has this text. */
+/** Writes the text, unless the file already has it. */
 export async function keepText(path: string, text: string): Promise<void> {
   const { bytes } = await contentOf(path);
   if (bytes.toString('latin1') !== text) await replaceFile(path, Buffer.from(text, 'latin1'));
 }
 
-/** The new one has the mode and the owner of the old one. Without an old one, only this user can read it. */
+/** The new file gets the mode and owner of the old file. If there was none, only this user can read it. */
 export async function replaceFile(path: string, bytes: Buffer): Promise<void> {
   const old = await stat(path).catch(ifMissing);
   if (old?.isFile() === false) throw new Error(`${path} is no regular file`);

@@ -13,7 +13,7 @@ const FIRST_BASE = /\.1\.base\.\w+$/;
 
 export interface FilesAge {
   readonly age: Age;
-  /** Whether Piazza has written them. */
+  /** Whether Piazza wrote the files. */
   readonly isOurs: boolean;
 }
 
@@ -25,7 +25,7 @@ interface Ends {
   readonly last: Buffer;
 }
 
-/** `paths`: a dump, or the parts of append-only data. Commands have no time but that of their file. */
+/** `paths` is a dump, or the parts of append-only data. Logged commands are dated by their file's modification time. */
 export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Promise<FilesAge> {
   const all = [];
   for (const path of paths) all.push(await endsOf(path));
@@ -48,7 +48,10 @@ export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Pr
   return { age, isOurs };
 }
 
-/** Version 0.2.0 lets any other files win over a size of 0. These are the empty files for which it does not report that size. */
+/**
+ * Whether empty files may be the result of a flush. Their size is then not reported, because version 0.2.0 lets any
+ * other files win over a size of 0.
+ */
 const mayFollowFlush = (
   paths: readonly string[],
   kind: { readonly isAppendOnly: boolean; readonly isOurs: boolean },
@@ -68,7 +71,7 @@ export async function digestOf(paths: readonly string[]): Promise<string> {
   const all = createHash('sha256');
   for (const path of paths) {
     const one = createHash('sha256');
-    // Without an encoding, a stream brings Buffers.
+    // A stream without an encoding yields Buffers.
     for await (const chunk of createReadStream(path) as AsyncIterable<Buffer>) one.update(chunk);
     all.update(one.digest());
   }
@@ -104,13 +107,13 @@ async function endsOf(path: string): Promise<Ends> {
   }
 }
 
-/** `hasKeys` is true if it cannot be told. */
+/** Reads a dump's metadata from its first bytes. When in doubt, `hasKeys` is true. */
 function skim(first: Buffer | undefined): { about: ReadonlyMap<string, string>; hasKeys: boolean } {
   const reader = newSkimmingReader();
   try {
     if (first !== undefined) reader.push(first).next();
   } catch (error) {
-    // It is a file of commands, or its damage is named when it is loaded.
+    // Either this is a file of commands, or it is damaged, which loading will report.
     if (!(error instanceof DumpError)) throw error;
   }
   return { about: reader.about, hasKeys: first !== undefined && reader.length === undefined };

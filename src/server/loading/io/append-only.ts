@@ -16,7 +16,7 @@ import { Replay, type ReplayOptions, type Step } from '../replay.ts';
 
 export interface AofPart {
   readonly path: string;
-  /** How many of its bytes count. */
+  /** The number of bytes to load from the file. */
   readonly bytes: number;
 }
 
@@ -24,9 +24,9 @@ export interface AofPart {
 export interface CheckedAof {
   readonly parts: readonly AofPart[];
   readonly realNameOf: ReplayOptions['realNameOf'];
-  /** Says what is left out at the end, if anything is. */
+  /** Describes the truncated tail that is skipped, if any. */
   readonly warning: string | undefined;
-  /** Throws if a Redis has written to them since. It may have had the port until after the check. */
+  /** Throws if a Redis has written to the files since the check. It may still have been running then. */
   checkUnchanged(): void;
 }
 
@@ -109,7 +109,7 @@ interface PartCheck {
   readonly databases: number;
 }
 
-/** Returns how many of its bytes count. */
+/** Returns the file's valid length in bytes. */
 async function checkPart(part: AofPart, { replay, databases }: PartCheck): Promise<number> {
   const reader = new AofReader(LIMITS);
   const libraries = new DumpedLibraries();
@@ -140,7 +140,7 @@ export function stepsAt({ path }: AofPart, replay: Replay, { args, offset }: Log
 }
 
 export async function* chunksOf({ path, bytes }: AofPart): AsyncIterable<Buffer> {
-  // Without an encoding, a stream brings Buffers.
+  // A stream without an encoding yields Buffers.
   if (bytes > 0)
     yield* createReadStream(path, { end: bytes - 1, highWaterMark: CHUNK_BYTES }) as AsyncIterable<Buffer>;
 }

@@ -32,11 +32,11 @@ export interface Loading {
   readonly machines: number;
   readonly files: RedisFiles;
   readonly mayFlush: boolean;
-  /** What the cluster has said last. */
+  /** The load state that the cluster last announced. */
   readonly known: () => DumpLoad | undefined;
-  /** Calls back whenever it says that again. */
+  /** Calls back whenever the cluster announces the load state. */
   readonly watch: (then: () => void) => void;
-  /** Resolves when it is in force at all machines, or with the reason why it may not be. */
+  /** Requests a load state. Resolves once it is in force on all machines, or with the reason why it may not be. */
   readonly order: (load: DumpLoad) => Promise<string | undefined>;
   /** Called when all is stored, and before clients are let in. */
   readonly onFilled: () => void;
@@ -106,7 +106,10 @@ async function withDigest(found: FilesAge, files: RedisFiles): Promise<FilesAge>
   return { ...found, age: { ...found.age, digest: await digestOf(pathsOf(files)) } };
 }
 
-/** Keeps the clients of all machines out. False: the cluster has data, so they must not hear LOADING even for a moment. */
+/**
+ * Blocks clients on all machines. Returns false instead if the cluster has data, since its clients must never see
+ * LOADING.
+ */
 async function claim(loading: Loading, age: Age | undefined): Promise<boolean> {
   if (loading.known() === undefined && (await loading.client().hasData())) return false;
   await enter(loading, claimOf(loading, age));
@@ -119,7 +122,7 @@ const claimOf = ({ id: by, files: { loadFrom } }: Loading, age: Age | undefined)
   offers: [{ by, ...(age && { age }), ...(loadFrom !== undefined && { loadFrom }) }],
 });
 
-/** The others may wait for this, now or later. */
+/** Answers a current or later claim with an empty offer, which the other machines may be waiting for. */
 function offerNothing(loading: Loading): void {
   const { known, watch, signal } = loading;
   let isOffering = false;
@@ -199,7 +202,7 @@ function sayWhyNot({ id, files, known, log }: Loading): void {
   );
 }
 
-/** Orders it until it is in force everywhere. False: the cluster has gone another way. */
+/** Requests the state `next` until it is in force everywhere. Returns false if the cluster's state rules it out. */
 async function enter({ order, known, signal, log }: Loading, next: DumpLoad): Promise<boolean> {
   const explain = newExplainer(log);
   for (const since = now(); ;) {
@@ -224,7 +227,7 @@ class Load {
     this.#client = loading.client();
   }
 
-  /** Resolves with whether it has loaded its files. */
+  /** Resolves with whether this machine's files were loaded. */
   async run(): Promise<boolean> {
     const loading = this.#loading;
     const { id, known, machines, signal } = loading;
@@ -241,7 +244,7 @@ class Load {
     }
   }
 
-  /** Undefined: a newer offer has come in between. */
+  /** Resolves with whether the files were loaded, or with undefined if a newer offer has arrived meanwhile. */
   async #load(wasInterrupted: boolean): Promise<boolean | undefined> {
     const loading = this.#loading;
     const { id: by, files } = loading;
@@ -264,12 +267,15 @@ class Load {
     return (await enter(loading, { by, stage: 'over' })) ? isLoaded : undefined;
   }
 
-  /** Whatever the cluster has is from an earlier start. False: that had come to its end. */
+  /**
+   * Undoes an interrupted load, which is the source of any data in the cluster. Returns false if that load had
+   * finished.
+   */
   async #undo(): Promise<boolean> {
     const { files, home, mayFlush } = this.#loading;
     const overruled = overruledChoiceOf(this.#loading);
     if (overruled !== undefined) throw new Error(overruled);
-    // It waits until the cluster answers.
+    // Called only to wait until the cluster answers.
     await this.#client.hasData();
     if (await this.#client.withContext(tidyReplay)) return false;
     if (!(await this.#client.hasData())) return true;
@@ -277,7 +283,7 @@ class Load {
       throw new Error(
         `only a part of a dump was loaded, and its file is gone: put it back, or remove ${home} on every machine to begin empty`,
       );
-    // It may be another dump by now.
+    // The dump may have been replaced since the interrupted load.
     if (mayFlush) await this.#client.flush();
     return true;
   }

@@ -22,7 +22,8 @@ export async function refuseLaterFiles(path: string, isAppendOnly: boolean, home
   const storedAt = Math.min(changedAt, Number(textOf(join(home, STOPPED))) || Infinity);
   if (found === undefined || found.isOurs || stored.length === 0) return;
   if (`${found.age.print}` === textOf(join(home, LOADED))) return;
-  // Copying a volume may renew a file's time, and the dump's own may be of a clock that is ahead.
+  // Use the earlier time: copying a volume may renew a file's mtime, and the time inside the dump may be from a fast
+  // clock.
   if (Math.min(found.age.savedAt + CTIME_STEP_MS, found.age.changedAt) <= storedAt) return;
   throw new Error(
     `a Redis has written ${path} after the last write to ${home}, which would hide it. Each may have writes that the other ` +
@@ -32,7 +33,7 @@ export async function refuseLaterFiles(path: string, isAppendOnly: boolean, home
   );
 }
 
-/** For `noteLoaded`. Append-only files may stay for good, and a copy gives them a new time. */
+/** The fingerprint for `noteLoaded`. Append-only files may stay forever, and copying them renews their mtime. */
 export async function fingerprintOfFiles(path: string): Promise<number | undefined> {
   return (await ageIfReadable(path, true))?.age.print;
 }
@@ -40,7 +41,7 @@ export async function fingerprintOfFiles(path: string): Promise<number | undefin
 export const noteLoaded = (home: string, fingerprint: number): void =>
   writeFileSync(join(home, LOADED), `${fingerprint}`, { flush: true });
 
-/** A copy of the volume gives the store's files a new time, too. */
+/** Records the time of the stop, because copying the volume also renews the mtime of the store's files. */
 export const noteStop = (home: string, log: Pick<Log, 'warn'>): Promise<void> =>
   writeFile(join(home, STOPPED), `${Date.now()}`).catch((error: unknown) =>
     log.warn(`the time of the stop is not noted: ${messageOf(error)}`),
@@ -51,7 +52,7 @@ export const forgetStop = (home: string): void => rmSync(join(home, STOPPED), { 
 const textOf = (path: string): string | undefined =>
   existsSync(path) ? readFileSync(path, 'utf8') : undefined;
 
-/** Files that may not be read are no reason to keep the store closed. */
+/** Ignores unreadable files, which must not prevent the store from opening. */
 function ageIfReadable(path: string, isAppendOnly: boolean): Promise<FilesAge | undefined> {
   const files = path.endsWith(MANIFEST_ENDING) ? partsBeside(path) : [path];
   return ageOf(files, isAppendOnly).catch((error: unknown) => {

@@ -1,9 +1,9 @@
 /**
  * The files that a Redis has left in the directory. They count only for a machine that is new, and they are never changed.
  *
- * A machine stays new for as long as it has the mark. That is written before anything else of the machine, and removed when the
- * cluster has decided (`dump-loading.ts`), so a start that fails or is killed changes nothing. A first start often
- * fails because Redis still has the port, and Redis writes its dump when it stops.
+ * A machine counts as new while it has the marker file. The marker is written before its other files, and removed once
+ * the cluster has decided (`dump-loading.ts`), so a failed or killed start changes nothing. A first start often fails
+ * because Redis still has the port, and Redis writes its dump when it stops.
  */
 import { closeSync, existsSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -21,9 +21,9 @@ export interface FoundFiles {
   readonly isNew: boolean;
   /** What Redis would load: a dump, a manifest or a single append-only file. */
   readonly path: string | undefined;
-  /** Set if that is append-only data, and the machine is new. */
+  /** Set if `path` is append-only data and the machine is new. */
   readonly appendOnly: CheckedAof | undefined;
-  /** Of that data, likewise. */
+  /** The fingerprint of the append-only data. Set only together with `appendOnly`. */
   readonly fingerprint: number | undefined;
   /** Append-only data that the settings leave out. */
   readonly ignored: string | undefined;
@@ -36,14 +36,14 @@ export interface RedisFiles extends FoundFiles {
   readonly arePending: boolean;
   /** Whether the machine is new, and knows of files: its own, or those that `--load-from` names. */
   readonly areExpected: boolean;
-  /** To be called when they count no more. */
+  /** Marks the machine as no longer new. Call it once the files are loaded or will never be. */
   settle(): void;
 }
 
 const hasNoParts = (home: string): boolean =>
   !['coordination', 'slave'].some((part) => existsSync(join(home, part)));
 
-/** It writes nothing, and `home` need not exist yet. Rejects with a message for the user if the machine must not start. */
+/** Writes nothing, and `home` need not exist yet. Rejects with a message for the user if the machine must not start. */
 export async function findRedisFiles(setup: Setup, home: string): Promise<FoundFiles> {
   const { config, redis, workDir } = setup;
   const filesIn = (dir: string) => {
@@ -58,7 +58,8 @@ export async function findRedisFiles(setup: Setup, home: string): Promise<FoundF
     [resolve(config.dir), workDir].map(filesIn).find((one) => (one.dump ?? one.log) !== undefined) ??
     filesIn(workDir);
   const isNew = hasNoParts(home) || existsSync(join(home, MARK));
-  // Without an `appendonly` line, CONFIG SET may have turned it on. Then it is better than an empty start.
+  // Without an `appendonly` line, CONFIG SET may have enabled it. If there is no dump, loading the log beats starting
+  // empty.
   const isLogged = redis.appendonly === 'yes' || (redis.appendonly === '' && dump === undefined);
   const [logged, ignored] = isLogged ? [log, undefined] : [undefined, log];
   const path = logged ?? dump;

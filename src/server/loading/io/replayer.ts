@@ -34,11 +34,11 @@ const ID_PREFIX = 'aof-';
 
 interface FilePosition {
   readonly path: string;
-  /** Undefined within a dump. */
+  /** The command's offset in the file, or undefined for a record of a dump. */
   readonly offset: number | undefined;
 }
 
-/** Undoes a replay that was interrupted. Returns true if there is one that had come to its end. */
+/** Undoes an interrupted replay. Returns true if an earlier replay has finished. */
 export async function tidyReplay(context: Context): Promise<boolean> {
   const { cluster, call } = context;
   const [id] = [await cluster.command(['PIAZZA', 'MOVE'], { ...call, purpose: 'read' })].flat().map(String);
@@ -127,7 +127,9 @@ class Replayer {
     await this.#batches.untilRoom();
   }
 
-  /** Returns a promise only if it must wait: one for each command would cost as much as to read it. */
+  /**
+   * Returns a promise only if the caller must wait: a promise per command would cost as much as parsing the command.
+   */
   #takeOne(step: Step, place: FilePosition): Promise<void> | undefined {
     if (step.kind === 'function') return this.#changeFunctions(step.args, place);
     if (step.kind === 'flush') return this.#flush(step.command, place);
@@ -135,7 +137,7 @@ class Replayer {
     return this.#batches.isFull ? this.#batches.untilRoom() : undefined;
   }
 
-  /** Throws unless Redis passes over the refused command, too. */
+  /** Skips a refused command if Redis would skip it too, and throws otherwise. */
   #passOver({ path, offset }: FilePosition, error: string, command: Part): void {
     const why = `${commandText(command)}: ${error}`;
     if (offset === undefined) throw refusal(path, `has a key that cannot be stored: ${why}`);
@@ -151,13 +153,13 @@ class Replayer {
     await this.drain();
   }
 
-  /** They do not depend on the data, nor the data on them. */
+  /** Needs no drain, because functions and data are independent of each other. */
   async #changeFunctions(args: readonly Buffer[], { path, offset = 0 }: FilePosition): Promise<void> {
     try {
       await this.#api.changeFunctions(this.#id, repeatable(args));
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
-      // An earlier attempt has deleted it.
+      // A missing library was deleted by an earlier attempt.
       if (!isLibraryNotFound(error)) throw refusalAt(path, offset, `FUNCTION: ${error.message}`);
     }
   }

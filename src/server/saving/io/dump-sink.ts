@@ -7,13 +7,13 @@ import { spaceOf } from '../../../common/disk-space.ts';
 import { bytesText } from '../../../common/text/amounts.ts';
 import type { DumpFile } from '../../../gateway/io/backup-child.ts';
 
-/** The free space is looked at again after so many bytes. */
+/** The number of bytes written between checks of the free space. */
 const LOOK_BYTES = 4 << 20;
 
-/** So much is flushed at once, so that the WAL never waits for more on the same disk. */
+/** The number of bytes between fsyncs, so that a WAL on the same disk never waits behind more. */
 const FLUSH_BYTES = 16 << 20;
 
-/** Rejects if so many more bytes do not fit. */
+/** Rejects if writing `bytes` would leave less than `spareBytes` free. */
 export async function checkRoom(dir: string, bytes: number, spareBytes: number): Promise<void> {
   const { freeBytes } = spaceOf(await statfs(dir));
   if (spareBytes > 0 && freeBytes - bytes < spareBytes)
@@ -22,7 +22,7 @@ export async function checkRoom(dir: string, bytes: number, spareBytes: number):
     );
 }
 
-/** Whoever has named the file removes it after a failure. */
+/** After a failure, the caller must remove the file. */
 export async function openDumpSink(wanted: DumpFile): Promise<Sink> {
   const file = await open(wanted.path, 'wx');
   let length = 0;

@@ -1,5 +1,5 @@
 /**
- * Gives a new dump its names, and keeps what it would replace unless this store has written that itself.
+ * Moves a new dump into place. Files that it would replace are kept under a backup name, unless this store wrote them.
  *
  *     dump.rdb                           the dump
  *     appendonlydir/                     a manifest, and the same dump as its base; before Redis 7 only appendonly.aof
@@ -8,7 +8,7 @@
  *
  * Invariants
  *   1. A name always has a whole dump, or what it had before.
- *   2. A file that is not listed in `saved` has its second name on disk before it loses the first.
+ *   2. A file that is not listed in `saved` has its backup name on disk before it loses its original name.
  *   3. A dump is listed before it gets a name. So a crash never makes it look like somebody else's.
  *   4. Servers with another `appendfilename` may share the folder. Their files stay where they are.
  *   5. No two names share a file for long. `cp backup dump.rdb`, or a Redis that appends, would change both.
@@ -46,7 +46,7 @@ export interface Places {
 
 interface Callbacks {
   readonly onKept: (path: string, kept: string) => void;
-  /** Rejects if a copy of so many bytes does not fit. */
+  /** Rejects if the disk has no room for a copy of this size. */
   readonly checkRoom: (bytes: number) => Promise<void>;
 }
 
@@ -90,7 +90,7 @@ export class SavedFiles {
     return found && { savedAt: found.mtimeMs, isOwn: await this.#isOwn(this.#dump) };
   }
 
-  /** Copies somebody else's dump to its second name early. If that fails, it gets that name when it is replaced. */
+  /** Copies a foreign dump to its backup name early. If that fails, the dump is backed up when it is replaced. */
   async keepDump(): Promise<void> {
     const dump = this.#dump;
     if ((await this.dump())?.isOwn !== false || (await keptNameOf(dump)).isDone) return;
@@ -109,7 +109,10 @@ export class SavedFiles {
     }
   }
 
-  /** Redis and Valkey do not read each other's hashes with fields that expire. The way back leads to the one that was here. */
+  /**
+   * Detects whether Valkey ran here. Dumps must suit the server that a user would return to, because Redis and Valkey
+   * cannot read each other's hashes with expiring fields.
+   */
   async family(): Promise<Family | undefined> {
     const folders = [this.#folder, `${this.#folder}${KEPT}`];
     const listed = await Promise.all(
@@ -126,12 +129,12 @@ export class SavedFiles {
     return rm(this.temporary, { force: true });
   }
 
-  /** The temporary file is whole, and on disk. */
+  /** Moves the dump into place. The temporary file must be complete and on disk. */
   async publish({ dump, appendOnly }: Targets): Promise<void> {
     await this.#list();
     if (dump) await this.#replace(this.#dump);
     if (appendOnly) await this.#publishAppendOnly();
-    // An earlier dump that is put back is somebody's backup, and must be kept.
+    // Unlist the replaced dumps: if one is put back later, it is somebody's backup and must be kept.
     await this.#list();
   }
 
@@ -199,13 +202,16 @@ export class SavedFiles {
     return `file ${name} seq 1 type b\n`;
   }
 
-  /** A Redis that has run here since has added a part to the manifest. */
+  /**
+   * Whether the append-only folder is as this store wrote it. A Redis that ran here since would have extended the
+   * manifest.
+   */
   async #isOwnFolder(): Promise<boolean> {
     const manifest = await unlessAbsent(readFile(join(this.#folder, this.#manifestName), 'utf8'));
     return manifest === this.#manifest && this.#isOwn(join(this.#folder, this.#baseName));
   }
 
-  /** The first name gets the temporary file itself. */
+  /** Puts the new dump at `path`: the first time as a hard link to the temporary file, then as a copy. */
   async #name(path: string): Promise<void> {
     const next = `${path}${TEMPORARY}-name`;
     await rm(next, { force: true });
@@ -221,7 +227,7 @@ export class SavedFiles {
     await flush(to);
   }
 
-  /** False: the file system cannot. */
+  /** Hard-links a file to its backup name. Returns false if the file system cannot do that. */
   async #keepByLink(path: string): Promise<boolean> {
     const { kept, isDone } = await keptNameOf(path);
     if (!isDone && !(await tryLink(path, kept))) return false;
@@ -237,7 +243,9 @@ export class SavedFiles {
     this.#onKept(path, kept);
   }
 
-  /** What another store has written may be the last copy of data that this one lacks. */
+  /**
+   * The fingerprints of this store's dumps. Another store's dumps do not count: they may be the last copy of some data.
+   */
   async #own(): Promise<readonly string[]> {
     const text = await unlessAbsent(readFile(join(this.#places.home, 'saved'), 'utf8'));
     const [store, ...fingerprints] = text?.split('\n') ?? [];
@@ -266,7 +274,7 @@ export class SavedFiles {
   }
 }
 
-/** The first name that is free, or that the file or its copy has already. */
+/** The first backup name that is free, or that already holds this file or its copy (`isDone`). */
 async function keptNameOf(path: string): Promise<{ readonly kept: string; readonly isDone: boolean }> {
   const identity = await identityOf(path);
   for (let number = 1; ; number += 1) {
@@ -285,13 +293,13 @@ async function identityOf(path: string): Promise<string> {
     : `${fingerprint} ${Math.round(Number(found.mtimeNs) / 1e6)}`;
 }
 
-/** Its length and its last bytes, which in a dump are the checksum. */
+/** A file's length and last bytes, which in a dump are the checksum. */
 async function fingerprintOf(path: string): Promise<string | undefined> {
   const ends = await endsOf(path);
   return ends && `${ends.size} ${ends.last.toString('hex')}`;
 }
 
-/** Undefined: there is no such file, or it may not be read. */
+/** A file's size and its first and last bytes, or undefined if it is missing or unreadable. */
 async function endsOf(path: string): Promise<{ size: number; first: Buffer; last: Buffer } | undefined> {
   const found = await unlessAbsent(stat(path), 'ENOTDIR', 'EACCES');
   const file = found?.isFile() === true ? await unlessAbsent(open(path, 'r'), 'EACCES') : undefined;

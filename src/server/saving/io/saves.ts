@@ -1,6 +1,7 @@
 /**
- * The shell of `saver.ts`: has a dump made, and puts it in place. The process of `redis-cli --rdb` makes it, so that it takes neither
- * this thread nor this heap. Only the last one is made here, since it must not wait for a process to start.
+ * The I/O layer of `saver.ts`: writes a dump and moves it into place. Dumps run in the same kind of child process as
+ * `redis-cli --rdb`, to spare this thread and heap. Only the dump at shutdown runs here, since it cannot wait for a
+ * process to start.
  */
 import { once } from 'node:events';
 import { stat, statfs } from 'node:fs/promises';
@@ -21,16 +22,16 @@ import { pointsIn } from '../schedule.ts';
 import { checkRoom } from './dump-sink.ts';
 import { type Places, SavedFiles } from './saved-files.ts';
 
-/** The slave refuses writes below its reserve. A dump leaves so many times that. */
+/** The disk space that a dump leaves free, as a multiple of the reserve below which the slave refuses writes. */
 const SPARE_RESERVES = 1.5;
 
-/** Half of the time that a stop has. */
+/** The time limit for the dump at shutdown: half of the time allowed for stopping. */
 const AT_STOP_MS = 4_000;
 
-/** Longer than any failover. */
+/** How long a dump waits for the cluster to answer. This is longer than any failover. */
 const READABLE_MS = 10_000;
 
-/** The parts of the machine, which start after this. */
+/** The parts of the machine that dumps need. They start after `Saves` is created. */
 export interface Source {
   readonly clients: RunningSlave['clients'];
   readonly order: () => BackupOrder;
@@ -45,7 +46,7 @@ interface Start {
   readonly isLoaded: boolean;
   /** Whether files of a Redis have waited to be loaded. */
   readonly wasPending: boolean;
-  /** The count before the first write of a client. */
+  /** The change count before the first client write. */
   readonly changes: number;
 }
 
@@ -157,7 +158,7 @@ export class Saves {
     });
   }
 
-  /** Resolves with why it has failed. */
+  /** Resolves with the reason for a failure, or undefined on success. */
   async #attempt(targets: Targets, isLast: boolean, signal: AbortSignal): Promise<string | undefined> {
     const { places, log } = this.#options;
     try {
@@ -174,7 +175,7 @@ export class Saves {
   async #write(targets: Targets, isLast: boolean, signal: AbortSignal): Promise<void> {
     const source = this.#needed;
     const files = this.#filesOf(source);
-    // A crash may have left it.
+    // A crash may have left a temporary file.
     await files.removeTemporary();
     const file = {
       path: files.temporary,
@@ -200,7 +201,10 @@ export class Saves {
   }
 }
 
-/** A dump waits for minutes, which is right for a failover but not for a cluster without a quorum. */
+/**
+ * Fails early if the cluster does not answer. The dump itself would wait for minutes, which suits a failover but not a
+ * lost quorum.
+ */
 async function untilReadable({ client }: Source, signal: AbortSignal): Promise<void> {
   const late = AbortSignal.timeout(READABLE_MS);
   try {
