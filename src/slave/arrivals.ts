@@ -4,7 +4,7 @@
  *     peers' frames ─────┐
  *     clients' commands ─┴─► … everything that is ready has been read ─► step
  *
- * Whatever else is fed to the machine comes behind what has arrived before it.
+ * Any other input reaches the state machine only after everything that arrived before it.
  */
 import type { Happening } from '../common/runner.ts';
 import type { Arrival, Input } from './state.ts';
@@ -23,7 +23,10 @@ export class Arrivals {
     this.#host = host;
   }
 
-  /** `take` is called when the step begins. It returns undefined if there is nothing left. `isDue`: the turn is not waited for. */
+  /**
+   * `take` is called when the step begins, and returns undefined if nothing is left. With `isDue`, the step begins at
+   * once.
+   */
   add(take: () => Arrival | undefined, isDue = false): void {
     if (this.#waiting.length === 0 && !isDue) this.#host.atTurnEnd(() => this.flush());
     this.#waiting.push(take);
@@ -32,7 +35,7 @@ export class Arrivals {
 
   flush(): void {
     if (this.#waiting.length === 0) return;
-    // Not `flatMap`, which is slow enough to show in what a lone write takes.
+    // Not `flatMap`, which measurably adds to the latency of a single write.
     const inputs: Arrival[] = [];
     for (const take of this.#waiting) {
       const arrival = take();

@@ -20,9 +20,7 @@ export function onConfiguration(state: State, index: Partition, configuration: C
   else letGo(replica, configuration, state);
 }
 
-/**
- * The configuration does not contain this slave. What the replica holds is outdated, unless it learns for a later one.
- */
+/** Handles a configuration without this slave. The replica is outdated, unless it is a learner for a later epoch. */
 function letGo(replica: Replica, configuration: Configuration, { host }: State): void {
   const { role } = replica;
   const isLearning = role.kind === 'learner' && role.learns > configuration.epoch;

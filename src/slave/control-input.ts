@@ -28,7 +28,7 @@ import { isPartition, replicaAt, replicasOf, type State } from './state.ts';
 import { noteView, reportHealth } from './health/probing.ts';
 
 export function onControl(state: State, message: ToSlave): void {
-  // The kind of the message has chosen the function.
+  // The cast is safe, because the handler was chosen by the message's kind.
   const hear = hearing[message.kind] as (state: State, message: ToSlave) => void;
   hear(state, message);
   state.hasHeard = true;
@@ -59,7 +59,7 @@ const hearing: Hearing = {
     quarantine(state, command);
   },
 
-  // What an operator wants for all commands from now on. It is confirmed as soon as it is in force.
+  // An operator's veto applies to all commands from now on. It is confirmed as soon as it is in force.
   veto({ host }, { isOn }) {
     host.isVetoing = isOn;
     host.out.tell({ kind: 'vetoing', isOn });
@@ -74,14 +74,14 @@ const hearing: Hearing = {
     state.extra.push({ kind: 'users', lines });
     state.host.out.tell({ kind: 'users-heard', version });
   },
-  // It is for whoever has asked (`io/function-orders.ts`).
+  // Handled by the sender of the request (`io/function-orders.ts`).
   'functions-done': () => undefined,
-  // It is for whoever tells this machine the time (`common/clocks/cluster-wall.ts`).
+  // Handled by the clock that gives this state machine its time (`common/clocks/cluster-wall.ts`).
   clock: () => undefined,
   // The format is part of the store's identity (`io/store-identity.ts`).
   'store-format': () => undefined,
 
-  // Whether this slave is in the cluster, and stays there.
+  // The remaining messages concern this slave's membership in the cluster.
   refused(state, message) {
     state.extra.push(message);
   },
@@ -118,10 +118,10 @@ function onMembersRequests(state: State, membersRequests: readonly MembersReques
 }
 
 /**
- * Members that govern themselves may have taken this slave in while the coordination server did not hear them. Then others
- * count on what it holds, and it must stay until they do not. So it registers again over another link, where the answer can
- * be to nothing else, and says what it is a member of. The last change of members may still be on its way to the disk, so
- * that is waited for.
+ * Handles the permission to leave. With elections, a partition may have added this slave without the coordination
+ * server knowing, and the slave must stay while others rely on its data. It then registers again with its memberships,
+ * over a new link so that the answer cannot be a stale one. The check waits until the last membership change is on
+ * disk.
  */
 function onDrained(state: State): void {
   const known = state.hasHeard ? [] : state.named;
@@ -253,7 +253,7 @@ export function endQuiesce(state: State): void {
     const quiesce = role.kind === 'owner' ? role.quiesce : undefined;
     if (quiesce !== undefined && !isAtRest(replica) && state.host.now < quiesce.until) continue;
     state.quiescing.delete(replica);
-    // Otherwise it was fenced for another reason in the meantime, and has answered already.
+    // Without `quiesce`, the replica was meanwhile fenced for another reason, and has already answered.
     if (quiesce !== undefined) addTo(ready, quiesce.number, partition);
   }
   for (const [number, partitions] of ready) onFence(state, number, partitions);

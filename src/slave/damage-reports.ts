@@ -4,7 +4,7 @@
  *     damage is noted ─► told, and with each registration ─┬─► `rebuild`: its data is set aside, and it starts again empty
  *                                                          └─► `irreplaceable`: it stays, and its clients hear why
  *
- * It does not know who has found the damage (`replication/table-damage.ts`).
+ * Damage is detected elsewhere (`replication/table-damage.ts`).
  */
 import type { Partition } from '../common/ids.ts';
 import type { DamageReport } from '../common/message/control.ts';
@@ -12,7 +12,7 @@ import { hasLiveOthers } from './serving/damage-replies.ts';
 import { isMember } from './replication/replica.ts';
 import { replicasOf, type State } from './state.ts';
 
-/** Undefined: it knows of none. */
+/** Returns undefined if the slave knows of no damage. */
 export function damageReportOf(state: State): DamageReport | undefined {
   const { damage } = state.host;
   if (damage === undefined) return undefined;
@@ -20,7 +20,7 @@ export function damageReportOf(state: State): DamageReport | undefined {
   return { partitions: damaged.map(({ partition }) => partition), why: damage.why };
 }
 
-/** To be called at both ends of each step, so that no answer to a fence overtakes it. */
+/** Call at the start and end of each step, so that no answer to a fence overtakes the damage report. */
 export function tellDamage(state: State): void {
   const { damage, out } = state.host;
   const report = damage?.isTold === false && state.isRegistered ? damageReportOf(state) : undefined;
@@ -30,13 +30,16 @@ export function tellDamage(state: State): void {
   if (!state.isDamageTended) leaveIfOthersLive(state);
 }
 
-/** A coordination server of an earlier version decides nothing. */
+/** Older coordination servers do not handle damage, so the slave decides by itself whether to rebuild. */
 function leaveIfOthersLive(state: State): void {
   const held = replicasOf(state).filter(isMember);
   if (held.every((replica) => hasLiveOthers(state, replica))) onRebuild(state);
 }
 
-/** More may have been found since the registration was sent, and what another leader has said does not count. */
+/**
+ * Repeats the report after registration: more damage may have been found, and an earlier leader's verdict no longer
+ * counts.
+ */
 export function tellDamageAgain({ host: { damage } }: State): void {
   if (damage === undefined) return;
   damage.isTold = false;

@@ -1,11 +1,12 @@
 /**
  * The digests that a slave reports, so that the coordination server can compare the replicas (K7).
  *
- * Only checkpoints at the same position can be compared. Those of an idle partition are. Of a busy one, each member makes one at the
- * same entry (`replication/checkpointer.ts`), and keeps its digest until the next.
+ * Only checkpoints at the same log position can be compared, as those of an idle partition are. In a busy partition,
+ * all members checkpoint at the same entry (`replication/checkpointer.ts`), and keep that digest until the next such
+ * entry.
  *
- * The parts of a full sync are of different positions. So a new member reports nothing before the position at which its log ended
- * when it was first seen as a member: no part was read later than that.
+ * The parts of a full sync are read at different positions. So a new member reports no digest before the position where
+ * its log ended when it was first seen as a member: no part was read later than that.
  */
 import type { Partition } from '../common/ids.ts';
 import type { PartitionDigests } from '../common/message/control.ts';
@@ -24,7 +25,7 @@ export function reportDigests(state: State): void {
   if (items.length > 0) host.out.tell({ kind: 'digests', items });
 }
 
-/** Of a member. */
+/** The digests to report for a replica, which must be a member. */
 export function digestsOf({ partition, table, log }: Replica): readonly PartitionDigests[] {
   const exactFrom = (table.exactFrom = Math.min(table.exactFrom, log.end.seq));
   const { agreed } = table;

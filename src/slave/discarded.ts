@@ -17,7 +17,7 @@ import { type SnapshotPart, snapshotPart } from './tables/snapshot-part.ts';
 
 const PART_BYTES = 1 << 20;
 
-/** Looks at up to so many records. Returns whether it can go on at once. */
+/** Deletes up to `records` keys of a discarded database. Returns whether more can be deleted at once. */
 export function clearDiscarded(state: State, batch: WriteBatch, replica: Replica, records: number): boolean {
   const { role, table, prepared } = replica;
   const database = table.databaseMap?.discarded[0];
@@ -25,7 +25,7 @@ export function clearDiscarded(state: State, batch: WriteBatch, replica: Replica
   const clearing = clearingOf(role, database);
   const pendingEntry = batch.pendingEntry(replica);
   const writeSet = new WriteSet(pendingEntry.readView);
-  // If `databases` was raised so far that clients can select it, they may have written to it.
+  // If `databases` was raised so far that clients can select the discarded database, they may have written to it.
   const isSelectable = writeSet.databaseMap.selected(database) < (writeSet.databases ?? 0);
   const part = isSelectable ? NOTHING : nextPart(state, replica, clearing, records);
   if (part === undefined) return false;
@@ -54,7 +54,7 @@ function deletePart(writeSet: WriteSet, clearing: Clearing, part: SnapshotPart):
 
 const NOTHING: SnapshotPart = { records: [], next: undefined, last: undefined };
 
-/** Undefined while it is being read from the disk. */
+/** The next records to delete, or undefined while they are being read from disk. */
 function nextPart({ host }: State, { table }: Replica, clearing: Clearing, records: number) {
   const { database, after, cold } = clearing;
   const within = databaseSpan(table.id, database);

@@ -46,7 +46,7 @@ export function onElected(state: State, from: SlaveId, items: readonly AdoptedCo
     onConfiguration(state, partition, configuration);
 }
 
-/** Puts into the view what is newer than it. */
+/** Adds the configurations that are newer than the view's to the view, and returns them. */
 function see(state: State, items: readonly AdoptedConfiguration[]): readonly AdoptedConfiguration[] {
   const { view } = state;
   if (view === undefined) return [];

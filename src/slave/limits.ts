@@ -13,33 +13,48 @@ export interface Limits {
   readonly messageBytes: number;
   /** The most bytes of entries in one `level` or `fetched` message. The rest follows in further messages. */
   readonly catchUpBytes: number;
-  /** How much of the log is on its way to a learner, or to a replica of `raft`. A single entry may be larger. */
+  /** The maximum log bytes in flight to a learner, or to a `raft` replica. A single entry may be larger. */
   readonly streamBytes: number;
   /** How much of the log may wait for members to acknowledge it. When it is more, clients wait. */
   readonly unsettledBytes: number;
   /** When a learner lacks no more entries than this, new writes are held back. */
   readonly nearlyCaughtUpEntries: number;
-  /** While so many keys wait for the next checkpoint of a large store, commits stall, and a learner takes no more of a backlog. */
+  /**
+   * While this many keys wait for the next checkpoint of a large store, commits stall, and a learner takes no more of a
+   * backlog.
+   */
   readonly waitingKeys: number;
   /** The most requests that wait for one partition. More are refused. */
   readonly parkedRequests: number;
-  /** A step takes so many keys into checkpoints, which is some milliseconds of work. */
+  /** The number of keys that one step packs into checkpoints, which is a few milliseconds of work. */
   readonly checkpointKeys: number;
   /** A checkpoint up to this size into a small store is merged in the main thread. */
   readonly inPlace: { readonly keys: number; readonly bytes: number };
-  /** In a larger store, each key changes a page of its own, and the pages of a transaction are in memory until it ends. */
+  /**
+   * The largest store that counts as small. In a larger store each key dirties its own page, held in memory until the
+   * commit.
+   */
   readonly smallStoreBytes: number;
   /** One transaction deletes this much of an obsolete table. A checkpoint waits for at most one. */
   readonly clearingSlice: { readonly keys: number; readonly bytes: number };
-  /** A slice of the scrub reads so many small records, or so many KiB, which is a millisecond or two of work. */
+  /** The number of small records, or of KiB, that one slice of the scrub reads: a millisecond or two of work. */
   readonly scrubRecords: number;
-  /** A damaged slave makes no checkpoints. It takes no more entries when so much waits for one, in memtables and in the log. */
+  /**
+   * A damaged slave makes no checkpoints. It takes no more entries once this many bytes wait in memtables and in the
+   * log.
+   */
   readonly damagedBytes: number;
   /** A collection with more bytes is kept on pages. */
   readonly recordBytes: number;
-  /** An answer with more elements or bytes comes in parts, and each has so many (`serving/long-answers.ts`). */
+  /**
+   * A reply above `wholeElements` or `bytes` is sent in parts, limited by `elements` and `bytes`
+   * (`serving/long-answers.ts`).
+   */
   readonly answer: { readonly wholeElements: number; readonly elements: number; readonly bytes: number };
-  /** A slice of search ends after so many steps, if its time is not over first. An index with less garbage is not compacted. */
+  /**
+   * A search slice ends after `sliceSteps` steps, or when its time is up. An index with less than `garbageBytes` of
+   * garbage is not compacted.
+   */
   readonly search: { readonly sliceSteps: number; readonly garbageBytes: number };
 }
 

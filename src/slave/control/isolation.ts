@@ -1,19 +1,19 @@
 /**
- * Company: whether this slave still hears anybody of its cluster (P6).
+ * Detects whether this slave still hears anybody in its cluster ("company") or is isolated ("alone") (P6).
  *
  *     heartbeats answered ──► company
  *     no answer for a window ──► the peers are asked, at each look ──► one of them answers ──► company
  *                                                                  └─► none for half a window ──► alone
  *
- * An open link is no proof: where packets are simply lost, it looks open for seconds. Leases are no proof either, since
- * idle slaves may have none. A look that comes late proves nothing, because answers may still wait to be read. So it
- * only asks again. What follows from being alone is decided elsewhere.
+ * An open link proves nothing: when packets are lost, it looks open for seconds. Nor do leases, since idle slaves may
+ * have none. A check ("look") that runs late only asks again, because answers may be waiting unread. The consequences
+ * of isolation are decided elsewhere.
  */
 import type { Instant } from '../../common/time.ts';
 
 export interface Company {
   lookedAt: Instant;
-  /** Since when the peers have left every question unanswered. Undefined: they were not asked. */
+  /** Since when the peers have left every ping unanswered, or undefined if they were not asked. */
   askedAt: Instant | undefined;
 }
 
@@ -23,7 +23,7 @@ export interface Signs {
   readonly answeredAt: Instant;
   /** When any peer was last heard. */
   readonly heardAt: Instant;
-  /** How long heartbeats may remain unanswered before the peers are asked. Several looks fit into it. */
+  /** How long heartbeats may remain unanswered before the peers are asked. Spans several calls of `look`. */
   readonly failureTimeoutMs: number;
 }
 

@@ -1,4 +1,4 @@
-/** The mean of what a histogram has counted in the last minute. It must be shown the histogram every few seconds. */
+/** The mean of a histogram's values over the last minute. `of` must be called every few seconds. */
 import { countOf, type Histogram } from '../../common/histogram.ts';
 import { after, type Instant } from '../../common/time.ts';
 
@@ -19,7 +19,7 @@ export class RecentMean {
     this.#samples = [{ at: startedAt, count: 0, sumMs: 0 }];
   }
 
-  /** Undefined if nothing was counted. */
+  /** The recent mean, or undefined if nothing was counted. */
   of(histogram: Histogram, now: Instant): number | undefined {
     const samples = this.#samples;
     const present = { at: now, count: countOf(histogram), sumMs: histogram.sumMs };

@@ -6,7 +6,7 @@ import { isSalvaged } from '../replication/table-damage.ts';
 import { isAuthority } from '../replication/replica.ts';
 import { hardStatesOf, replicasOf, type State } from '../state.ts';
 
-/** What the machine does not know about its own process. */
+/** The registration fields that come from the process, and that the state machine does not know. */
 export type Particulars = Omit<Registration, 'kind' | 'slave' | 'store' | 'isLeaving' | 'epoch' | 'adopted'>;
 
 export function registrationOf(state: State, particulars: Particulars): Registration {
@@ -33,7 +33,7 @@ export function registrationOf(state: State, particulars: Particulars): Registra
   };
 }
 
-/** Adds its last committed entry, which is held against the elections that it has missed (N6). */
+/** Adds the replica's last committed entry, which is checked against the elections that it has missed (N6). */
 function withLast({ replicas }: State, held: HeldPartition): HeldPartition {
   const table = replicas[held.partition]?.table;
   if (table === undefined || table.stamp === 0) return held;

@@ -13,9 +13,9 @@ import type { Progress } from '../../common/progress.ts';
 /** What is seen of the process at one moment. */
 export interface Sample extends Progress {
   readonly atMs: number;
-  /** How long ago the main loop's timer was due; 0 or less: it is in time. */
+  /** How long ago the main loop's timer was due. At 0 or less, it is on time. */
   readonly lateMs: number;
-  /** These cost a call of the system, and are asked for only while the loop is late. */
+  /** Costs a system call, so it is called only while the loop is late. */
   usage(): Usage;
 }
 
@@ -24,7 +24,7 @@ export interface Usage {
   readonly residentBytes: number;
 }
 
-/** What heartbeats say of it. */
+/** What heartbeats report about the main loop. */
 export interface Verdict {
   /** How often the loop was found at work. It adds to the turns of the loop. */
   readonly steps: number;
@@ -39,18 +39,18 @@ const LATE_MS = 100;
 const CREDIT_MS_MAX = 3_000;
 
 /**
- * A command that has had so much processor time without any progress spins, and does not merely wait for a processor. It must be
- * named before the slave is declared dead, which leaves one heartbeat, also with an eighth of a processor.
+ * The processor time without progress after which a command counts as spinning, not as waiting for a processor. It must
+ * be reported before the slave is declared dead, so within one heartbeat, even with an eighth of a processor.
  */
 const SPIN_MS = 25;
 
-/** A command that has taken so much memory may be why its process ends. */
+/** A command that grows memory by this much is a suspect if the process dies. */
 const GROWTH_BYTES = 512 << 20;
 
-/** With progress, a turn may take so many times its allowance longer. */
+/** A turn that makes progress may exceed `turnMsMax` by this multiple of its command's allowance. */
 export const ALLOWANCES_A_TURN = 5;
 
-/** A process that gets less of a processor is not using its allowance, but waits for something. */
+/** Below this share of a processor, the process counts as blocked, and its allowance does not apply. */
 const SHARE_MIN = 1 / 32;
 
 /** One turn of the loop that is late. */
@@ -58,13 +58,13 @@ interface Stall {
   readonly began: Usage;
   /** The processor time at the last progress. */
   movedMs: number;
-  /** The same at the last look. */
+  /** The processor time at the last check. */
   lookedMs: number;
 }
 
 export class Watchdog {
   verdict: Verdict = { steps: 0, isBusy: false, suspect: 0 };
-  /** A turn that has had more processor time never ends, whatever it notes. */
+  /** The processor time after which a turn counts as endless, even if it notes progress. */
   turnMsMax = Infinity;
   #last: Sample | undefined;
   #stall: Stall | undefined;

@@ -34,12 +34,15 @@ import type { Budget, Victim } from './victims.ts';
 /** How many records one step reads for eviction. That takes some milliseconds. */
 const BUDGET = 16_384;
 
-/** What it costs to delete a record, counted in those that are read. */
+/** The cost of deleting a record, in record reads. */
 const DELETION_COST = 4;
 
 const DISCARDED_AT_ONCE = 256;
 
-/** The share as it is now. Undefined: there is no bound, or the slave is damaged and writes nothing. */
+/**
+ * This slave's current share of `maxmemory`. Undefined if there is no limit, or the slave is damaged and writes
+ * nothing.
+ */
 export function currentShare(state: State): Share | undefined {
   const { host, view, maxmemory } = state;
   if (
@@ -72,12 +75,12 @@ export class Eviction {
     this.#batch = batch;
   }
 
-  /** Makes room for a write to this partition. `later`: it is to be parked, and is released at the next tick. */
+  /** Makes room for a write to this partition. With `later`, the write must be parked until the next tick. */
   makeRoom(replica: Replica): 'room' | 'later' | 'full' {
     this.#share.endWrite();
     const room = this.#roomFor(replica);
     this.#share.beginWrite();
-    // Programs try how they take OOM with `maxmemory 1`, which Redis exceeds even when it is empty.
+    // Applications test their OOM handling with `maxmemory 1`, which Redis exceeds even when it is empty.
     return room === 'room' && this.#share.maxmemory.bytes < KEY_BYTES ? 'full' : room;
   }
 
@@ -92,7 +95,7 @@ export class Eviction {
     return 'later';
   }
 
-  /** Until no more than so many bytes are too much, as far as this step can. */
+  /** Frees memory until the excess is at most `excessBytes`, or this step can do no more. */
   freeDownTo(excessBytes: number): void {
     const { host } = this.#state;
     while (this.#share.excessBytes > excessBytes && this.#budget.left > 0 && host.damage === undefined) {
@@ -131,7 +134,10 @@ export class Eviction {
     return false;
   }
 
-  /** Returns whether there are such keys. If they cannot go yet, nothing goes in this step. */
+  /**
+   * Deletes keys of discarded databases, and returns whether any exist. If they must wait, this step evicts nothing
+   * more.
+   */
   #removeDiscarded(tallies: ReadonlySet<Tally>): boolean {
     // Only a single partition discards databases.
     const [tally] = tallies;
@@ -144,7 +150,7 @@ export class Eviction {
   #evict({ tally, key }: Victim): void {
     const pendingEntry = this.#batch.pendingEntry(tally.replica);
     const writeSet = new WriteSet(pendingEntry.readView);
-    // If it has expired, it goes as that.
+    // A victim that has already expired is deleted as expired, not as evicted.
     writeSet.delete(writeSet.databaseMap.nameFor(key));
     const changes = writeSet.effects.map(evicted);
     this.#batch.add(pendingEntry, writeSet, [], changes);
@@ -154,17 +160,17 @@ export class Eviction {
   }
 }
 
-/** Undefined: there is no bound. */
+/** Returns undefined if no memory limit applies. */
 export function evictionFor(state: State, batch: WriteBatch): Eviction | undefined {
   const share = currentShare(state);
   return share && new Eviction(state, share, batch);
 }
 
-/** On each tick: evicts what is too much, and lets the parked writes try again. */
+/** On each tick: evicts the excess, and lets the parked writes try again. */
 export function evictSome(state: State): void {
   for (const replica of state.evicting) state.host.released.add(replica);
   state.evicting.clear();
-  // Keys grow idle from now on, also if no client comes.
+  // Start tracking idle times now, even if no client sends anything.
   for (const replica of state.replicas) if (replica !== undefined) usesOf(state, replica, state.host.now);
   const share = currentShare(state);
   if (share === undefined || isPaused(state) || state.areClientsPaused) return;

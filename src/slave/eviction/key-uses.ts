@@ -16,13 +16,13 @@ import { ABSENT, type UseTable } from './use-table.ts';
 
 const MINUTE_MS = 60_000;
 
-/** Uses at one instant get times that are so far apart, and so keep their order. */
+/** The gap between the times recorded for simultaneous uses, which preserves their order. */
 const APART_MS = 2 ** -14;
 
 /** Longer than any process runs. */
 const AGES_MS = 2 ** 40;
 
-/** As they are now. */
+/** The current settings for tracking uses. */
 export interface UseRules {
   readonly maxmemory: Maxmemory;
   readonly lfu: Lfu;
@@ -32,7 +32,7 @@ export class KeyUses implements Uses {
   readonly table: UseTable;
   readonly #rules: UseRules;
   readonly #random: Prng;
-  /** Nothing is known of earlier uses. */
+  /** When tracking began. Nothing is known of earlier uses. */
   readonly #since: number;
   #latest: number;
 
@@ -47,7 +47,7 @@ export class KeyUses implements Uses {
     this.#touch(this.table.aim(key), now);
   }
 
-  /** For the key of database 0 that has these bytes. */
+  /** Like `touch`, for a key of database 0 given as a byte range. */
   touchAt(bytes: Buffer, from: number, to: number, now: Instant): void {
     const { policy } = this.#rules.maxmemory;
     if (isLfu(policy) || isLrm(policy)) return this.#touch(this.table.aimAt(bytes, from, to), now);
@@ -55,7 +55,7 @@ export class KeyUses implements Uses {
     this.table.putSoon(this.#timeOf(now), FIRST_FREQUENCY);
   }
 
-  /** The key gets a new value. Its command has touched it already, if it does that. */
+  /** Notes that the key gets a new value. A command that counts as a use has already called `touch`. */
   written(key: Key, now: Instant): void {
     const slot = this.table.aim(key);
     if (slot === ABSENT || isLrm(this.#rules.maxmemory.policy))
@@ -82,7 +82,9 @@ export class KeyUses implements Uses {
     return this.#frequencyAt(this.table.aim(key), now);
   }
 
-  /** The lowest is evicted first. Of two keys that are used equally often, that is the one which is idle for longer. */
+  /**
+   * The key with the lowest rank is evicted first. At equal frequency, the key that has been idle longer ranks lower.
+   */
   rankOf(key: Key, now: Instant): number {
     const slot = this.table.aim(key);
     const frequency = isLfu(this.#rules.maxmemory.policy) ? this.#frequencyAt(slot, now) : 0;

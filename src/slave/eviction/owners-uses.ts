@@ -1,4 +1,7 @@
-/** Where a slave keeps the uses of keys (`key-uses.ts`): with its role as a partition's owner, so that they end with that. */
+/**
+ * Keeps a partition's key usage statistics (`key-uses.ts`) in the owner role, so that they are dropped when the role
+ * ends.
+ */
 import { isLfu } from '../../common/maxmemory.ts';
 import { scaledToMemory } from '../../common/memory-limit.ts';
 import type { Instant } from '../../common/time.ts';
@@ -11,10 +14,16 @@ import type { State } from '../state.ts';
 import { KeyUses } from './key-uses.ts';
 import { UseTable } from './use-table.ts';
 
-/** For all partitions together: three million keys. Beyond that, the uses of the idlest are forgotten. */
+/**
+ * The memory limit for all partitions together, enough for three million keys. Beyond it, the idlest keys are
+ * forgotten.
+ */
 const BYTES_MAX = 64 << 20;
 
-/** Undefined unless this slave is the owner. They begin when it opens, since another one may serve until then. */
+/**
+ * The usage statistics, if this slave is the owner. They begin when the partition opens, since another owner may serve
+ * until then.
+ */
 export function usesOf(state: State, replica: Replica, now: Instant): KeyUses | undefined {
   const { role } = replica;
   if (role.kind !== 'owner') return undefined;
@@ -32,7 +41,7 @@ function newUses(state: State, now: Instant): KeyUses {
   return new KeyUses(new UseTable(fnv1a(nonce), mayGrow), state, random, now);
 }
 
-/** For one request of a client. */
+/** Creates the tracker for the key lookups of one client request. */
 export function lookupsFor(
   state: State,
   replica: Replica,

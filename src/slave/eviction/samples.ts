@@ -1,5 +1,5 @@
 /**
- * Walks over the committed keys of a table, some at a time, to find candidates for eviction. It passes no hidden key.
+ * Walks over the committed keys of a table in batches, to find candidates for eviction. Hidden keys are skipped.
  *
  * The table may change between two samples. Then a key may come twice or wait for the next walk, and some are gone already.
  */
@@ -11,13 +11,13 @@ import { storedRange, type Table } from '../tables/tables.ts';
 
 export interface Sampled {
   readonly key: Key;
-  /** 0: never. */
+  /** 0 if the key never expires. */
   readonly expiresAt: number;
 }
 
 export interface Sample {
   readonly keys: readonly Sampled[];
-  /** What it has taken to read them, counted in small records. */
+  /** The cost of reading the keys, in reads of small records. */
   readonly cost: number;
 }
 
@@ -25,10 +25,10 @@ export type Walk = Iterator<Sample, void>;
 
 const LIMIT = { records: 128, bytes: 1 << 20 };
 
-/** Reading so many bytes takes as long as all the rest of a record. */
+/** Reading this many bytes costs as much as the fixed overhead of one record. */
 const BYTES_A_RECORD = 4_096;
 
-/** In the order of the store, which is by a hash: so each sample has old and new keys. */
+/** Walks all keys in store order. That order is by hash, so each sample has old and new keys. */
 export function* allKeysOf(store: OrderedStore, table: Table): Walk {
   for (const span of visibleSpans(table.id)) yield* keysWithin(store, table, span);
 }

@@ -1,8 +1,9 @@
 /**
  * A slave's share of `maxmemory`, and how much of it is used. It exists only while there is a bound.
  *
- * The share is that of the partitions which the slave owns, and any of them may use it. With a share for each partition, one
- * `{tag}` would evict in an empty cluster. A partition that is closed for a moment still counts, or the others would pay for it.
+ * The share is proportional to the partitions that the slave owns, and any of them may use all of it. With a share per
+ * partition, one `{tag}` would cause evictions in an empty cluster. A briefly closed partition still counts, or the
+ * others would lose keys.
  *
  * Invariant: `usedBytes` is the sum of the tallies.
  */
@@ -16,26 +17,26 @@ import type { StoredValue } from '../tables/record.ts';
 import { Tally } from './tally.ts';
 import { Victims } from './victims.ts';
 
-/** To evict more in small keys takes longer than a step. */
+/** The size from which a write counts as large: making room for it by evicting small keys takes more than one step. */
 const LARGE_WRITE_BYTES = 256 << 10;
 
 export class Share {
   readonly victims: Victims;
-  /** Of the partitions that it owns, in order. */
+  /** The tallies of the partitions that this slave owns, in partition order. */
   tallies: ReadonlyMap<Partition, Tally> = new Map();
   maxmemory: Maxmemory;
   bytes = 0;
   usedBytes = 0;
   /**
-   * What was too much when the share changed, or came with one large write, and is not evicted yet. That is done by and by: a
-   * write waits only until there is room for itself.
+   * The excess that a changed share or one large write has caused, and that is not evicted yet. It is evicted
+   * gradually: a write waits only until there is room for itself.
    */
   backlogSizeBytes = 0;
   readonly #host: Host;
-  /** What was used before the last write, until that has ended. */
+  /** `usedBytes` before the current write, or Infinity between writes. */
   #usedBefore = Infinity;
 
-  /** The policy is for life. */
+  /** The eviction policy is fixed for the lifetime of a share. */
   constructor(maxmemory: Maxmemory, host: Host) {
     this.maxmemory = maxmemory;
     this.victims = new Victims(maxmemory.policy, host);
@@ -58,7 +59,9 @@ export class Share {
     this.#usedBefore = this.usedBytes;
   }
 
-  /** Large writes do not add up in the backlog, so it stays below the largest. */
+  /**
+   * Lets a large write raise the backlog. Such writes do not add up, so the backlog grows only to the largest of them.
+   */
   endWrite(): void {
     const added = Math.min(this.usedBytes - this.#usedBefore, this.excessBytes);
     if (added >= LARGE_WRITE_BYTES) this.backlogSizeBytes = Math.max(this.backlogSizeBytes, added);
@@ -98,16 +101,17 @@ export class Share {
     tally.noteFlush();
   }
 
-  /** The owner is about to write this. `stored` undefined: the key is deleted. */
+  /** Counts a write that the owner is about to make. `stored` is undefined for a deletion. */
   note({ partition, table }: Replica, key: Key, stored: StoredValue | undefined): void {
     const tally = this.tallies.get(partition);
-    // Otherwise the next count finds it.
+    // An outdated tally picks up the write when it is recounted.
     if (tally?.isCurrent !== true) return;
     const before = tally.bytes;
     try {
       tally.note(key, stored);
     } catch (error) {
-      // The write is half in its entry, and does not depend on this record. A damaged slave needs no tally.
+      // Let the write finish: it is already partly in its log entry, and does not need this record. A damaged slave
+      // needs no tally.
       noteBroken(this.#host, table, error);
     }
     this.usedBytes += tally.bytes - before;

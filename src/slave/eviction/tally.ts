@@ -18,14 +18,14 @@ import { keyOfRecord, type StoredValue } from '../tables/record.ts';
 import { lookup, storedRange, storeKeysOf, sumsOf, valueBefore } from '../tables/tables.ts';
 import type { TableStore } from '../../storage/table-store.ts';
 
-/** Of more abandoned pages than this, the sweep alone knows. */
+/** The maximum size of `abandoned`. Further abandoned pages are left to the sweep. */
 const ABANDONED_MAX = 65_536;
 
 export class Tally {
   readonly replica: Replica;
-  /** Hidden records count, too. */
+  /** The size of the data, including hidden records. */
   bytes = 0;
-  /** Those that clients see, and how many of them expire. */
+  /** The number of keys that clients see, and how many of them expire. */
   keys = 0;
   expiring = 0;
   /** The notes of pages that are still to be removed (`abandonment`). */
@@ -70,19 +70,21 @@ export class Tally {
     this.abandoned.clear();
   }
 
-  /** Whether it has seen all writes since it was counted. */
+  /** Whether the tally has seen all writes since its initial count. */
   get isCurrent(): boolean {
     return this.#role === this.replica.role && this.#isOpen === isOpen(this.replica);
   }
 
-  /** With uncommitted writes. It may have expired. */
+  /** The key's value, including uncommitted writes. The value may have expired. */
   find(key: Key): StoredValue | undefined {
     const { prepared, table } = this.replica;
     const latest = prepared.get(key);
     return latest === undefined ? lookup(this.#store, table, key) : latest.stored;
   }
 
-  /** To be called before the write is among the uncommitted ones. `stored` undefined: the key is deleted. */
+  /**
+   * Counts a write. Call it before the write is added to the uncommitted writes. `stored` is undefined for a deletion.
+   */
   note(key: Key, stored: StoredValue | undefined): void {
     this.#replace(key, this.find(key), stored);
   }

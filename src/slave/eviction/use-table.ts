@@ -19,10 +19,10 @@ const SLOTS_MIN = 64;
 const LOAD_MAX = 0.75;
 const COUNTER = 0xff;
 
-/** A full table drops the oldest of so many keys. */
+/** A full table samples this many keys, and drops the oldest. */
 const CANDIDATES = 16;
 
-/** So many `putSoon` are done together. Their slots are seldom in the processor's cache, and it can fetch several at once. */
+/** The batch size of `putSoon`. Slots are seldom in the processor's cache, and it can fetch several at once. */
 const SOON_MAX = 32;
 
 const FNV_PRIME = 0x0100_0193;
@@ -31,7 +31,7 @@ const OTHER_PRIME = 0x5bd1_e995;
 export class UseTable {
   droppedAt = -Infinity;
   #words = new Int32Array(4 * SLOTS_MIN);
-  /** The same memory. */
+  /** A second view of the memory of `#words`. */
   #times = new Float64Array(this.#words.buffer);
   #mask = SLOTS_MIN - 1;
   #size = 0;
@@ -43,7 +43,10 @@ export class UseTable {
   readonly #seed: number;
   readonly #mayGrow: (bytes: number) => boolean;
 
-  /** `seed`: clients must not know it, or they could choose keys that collide. `mayGrow`: by so many bytes. */
+  /**
+   * Clients must not know `seed`, or they could choose colliding keys. `mayGrow` says whether the table may grow by
+   * `bytes`.
+   */
   constructor(seed: number, mayGrow: (bytes: number) => boolean) {
     this.#seed = seed | 0;
     this.#mayGrow = mayGrow;
@@ -53,7 +56,7 @@ export class UseTable {
     return (this.#mask + 1) * SLOT_BYTES;
   }
 
-  /** Returns its slot, or `ABSENT`. */
+  /** Selects a key, and returns its slot or `ABSENT`. */
   aim(key: Key): number {
     this.#putWaiting();
     let first = this.#seed;
@@ -67,14 +70,14 @@ export class UseTable {
     return this.#find();
   }
 
-  /** The same for the key of database 0 that has these bytes. */
+  /** Like `aim`, for a key of database 0 given as a byte range. */
   aimAt(bytes: Buffer, from: number, to: number): number {
     this.#putWaiting();
     this.nameAt(bytes, from, to);
     return this.#find();
   }
 
-  /** Names that key for `putSoon`, without looking it up. */
+  /** Selects a key for `putSoon`, without looking it up. */
   nameAt(bytes: Buffer, from: number, to: number): void {
     let first = this.#seed;
     let second = ~first;
@@ -86,7 +89,7 @@ export class UseTable {
     this.#aimBy(first, second);
   }
 
-  /** As `put`, but no later than the next look-up. */
+  /** Like `put`, but deferred until the next look-up at the latest. */
   putSoon(time: number, counter: number): void {
     const at = 4 * this.#waiting;
     this.#soon[at] = this.#hash;
@@ -112,7 +115,7 @@ export class UseTable {
     this.#times[2 * slot + 1] = time;
   }
 
-  /** Moves up the keys behind it that could not be found otherwise. */
+  /** Empties a slot, and shifts back the following keys that probing would otherwise miss. */
   remove(slot: number): void {
     const mask = this.#mask;
     let hole = slot;
@@ -128,7 +131,7 @@ export class UseTable {
   #putWaiting(): void {
     const soon = this.#soon;
     const end = 4 * this.#waiting;
-    // Nothing here waits for what it reads, so the reads overlap.
+    // Prefetch the slots. No read depends on another, so they overlap.
     for (let at = 0; at < end; at += 4) this.#check ^= this.#hashAt((soon[at] ?? 0) & this.#mask);
     for (let at = 0; at < end; at += 4) {
       this.#hash = (soon[at] ?? 0) | 0;

@@ -19,16 +19,16 @@ const SAMPLED_A_VICTIM = 8;
 const SAMPLED_AT_ONCE = 256;
 const POOL_MAX = 1_024;
 
-/** If fewer keys than one in so many expire, they are found by the index. */
+/** If fewer than one key in `RARE` has an expiry, candidates are found through the expiry index. */
 const RARE = 16;
 
-/** To wait for the disk takes as long as to read so many records in memory. */
+/** The cost of waiting for the disk, in reads of records in memory. */
 const DISK_COST = 2_048;
 
 export interface Victim {
   readonly tally: Tally;
   readonly key: Key;
-  /** The lowest goes first. */
+  /** The lowest rank is evicted first. */
   readonly rank: number;
 }
 
@@ -41,10 +41,10 @@ export class Victims {
   readonly #policy: Policy;
   readonly #isVolatile: boolean;
   readonly #host: Host;
-  /** The next one is last. */
+  /** The candidates, with the next victim last. */
   readonly #pool: Victim[] = [];
   readonly #pooled = new KeyMap<Victim>();
-  /** How many may be taken before more are sampled. */
+  /** The number of victims that may be taken before sampling again. */
   #due = 0;
   #walk: { readonly tally: Tally; readonly table: Table; readonly samples: Walk } | undefined;
   #walkedLast = -1;
@@ -55,17 +55,17 @@ export class Victims {
     this.#host = host;
   }
 
-  /** How many of its keys may be evicted. */
+  /** The number of keys in a partition that the policy may evict. */
   countIn({ keys, expiring }: Tally): number {
     if (this.#policy === 'noeviction') return 0;
     return this.#isVolatile ? expiring : keys;
   }
 
-  /** `tallies`: of the partitions that can be written, in order. Undefined: none is found in this step. */
+  /** The next victim, or undefined if this step finds none. `tallies` covers the writable partitions, in order. */
   next(tallies: ReadonlySet<Tally>, budget: Budget): Victim | undefined {
     for (let hasSampled = false; budget.left > 0; budget.left -= 1) {
       if (this.#due === 0 || this.#pool.length === 0) {
-        // What is committed may all be deleted by writes that are not.
+        // Uncommitted writes may have deleted all committed keys.
         if (hasSampled && this.#pool.length === 0 && this.#walk === undefined) return undefined;
         this.#sample(tallies, budget);
         hasSampled = true;
@@ -99,7 +99,7 @@ export class Victims {
     return (role.kind === 'owner' ? role.uses?.rankOf(key, this.#host.now) : undefined) ?? 0;
   }
 
-  /** Goes on with the walk, once around at most. */
+  /** Continues the walk to refill the pool, for at most one round of the partitions. */
   #sample(tallies: ReadonlySet<Tally>, budget: Budget): void {
     const worthwhile = [...tallies].filter((tally) => this.countIn(tally) > 0);
     this.#endOutdatedWalk(tallies);
@@ -135,7 +135,7 @@ export class Victims {
     this.#walkedLast = partition;
   }
 
-  /** Returns how many of them the policy allows. */
+  /** Adds the keys that the policy may evict to the pool, and returns their number. */
   #consider(tally: Tally, keys: readonly Sampled[]): number {
     const { prepared } = tally.replica;
     const isDeleted = (key: Key): boolean => prepared.has(key) && prepared.get(key)?.stored === undefined;

@@ -10,7 +10,7 @@ import { after, NEVER } from '../../common/time.ts';
 import { type View, isSymmetric } from '../../common/view.ts';
 import type { State } from '../state.ts';
 
-/** A leadership transfer takes far less, and the request timeout more. */
+/** How long to wait for a leadership transfer: far longer than it takes, but less than the request timeout. */
 const TRANSFER_MS = 2_000;
 
 /** The disk has become nearly full, or is no longer. That is reported at once. */
@@ -34,7 +34,7 @@ export function extendDeadlines(state: State): void {
   if (view === undefined || !isSymmetric(view.settings)) return;
   const { now, requestTimeoutMs } = host;
   if (!isFailingOver(state, view)) return;
-  // Signs that come and go are one failover, or no request would ever be overdue.
+  // Intermittent signs count as one failover, or no request would ever time out.
   if (now >= after(health.troubleAt, requestTimeoutMs)) health.troubleSince = now;
   health.troubleAt = now;
   if (now < after(health.troubleSince, requestTimeoutMs)) host.busy.noteBacklog(now);

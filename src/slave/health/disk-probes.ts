@@ -1,13 +1,13 @@
 /** How long commits of the WAL take, from one probe at a time. */
 import type { Instant } from '../../common/time.ts';
 
-/** The result is the median of so many, so that one hiccup does not show. */
+/** The result is the median of this many probes, so that one hiccup does not show. */
 const RECENT = 5;
 
-/** Fewer say nothing. */
+/** The minimum number of probes for a meaningful median. */
 const PROBES_MIN = 3;
 
-/** What was measured longer ago says nothing about now. */
+/** Measurements are discarded once the latest is older than this. */
 const STALE_MS = 3_000;
 
 export class DiskProbes {
@@ -27,7 +27,7 @@ export class DiskProbes {
     this.#begunAt = undefined;
   }
 
-  /** Undefined if that is not known. A probe under way counts with its age, if that is longer. */
+  /** The median commit time, or the age of a pending probe if that is longer. Undefined if unknown. */
   commitMs(now: Instant): number | undefined {
     const ageMs = now - (this.#begunAt ?? now);
     const last = this.#recent.at(-1);

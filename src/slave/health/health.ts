@@ -7,7 +7,7 @@ import type { LinkProbes } from './link-probes.ts';
 export interface Health {
   readonly disk: DiskProbes;
   readonly links: Map<SlaveId, LinkProbes>;
-  /** When it last logged an entry, as owner or as follower. */
+  /** When this slave last logged an entry, as owner or as follower. */
   loggedAt: Instant;
   probedAt: Instant;
   reportedAt: Instant;

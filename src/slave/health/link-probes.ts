@@ -1,7 +1,8 @@
 /**
  * The round trips of probes on one link, and how much they are delayed.
  *
- * A delay counts from the link's fastest round trip, so distance is none. The worst of three signs counts:
+ * Delay is measured relative to the link's fastest round trip, so distance does not count. The worst of three signs is
+ * used:
  *
  *     a stall      the mean of the last probes is high; one without an answer counts with its age
  *     losses       several probes of the last seconds had to be sent again, and one just now
@@ -9,16 +10,18 @@
  */
 import type { Instant } from '../../common/time.ts';
 
-/** The mean is of so many probes. One lost packet hardly shows in it. */
+/** The number of probes in the mean. One lost packet hardly affects it. */
 const RECENT = 5;
 
-/** So many are remembered, answered or not. A link that is silent for longer is closed. */
+/** The maximum number of remembered probes, answered or not. A link that stays silent for longer is closed. */
 const KEPT_MAX = 20;
 
-/** Fewer say nothing. */
+/** The minimum number of probes for a meaningful result. */
 const PROBES_MIN = 3;
 
-/** So many late answers among those that are remembered are no chance. They count with this share of their delay. */
+/**
+ * This many late answers among the remembered probes indicate packet loss. They count with `LOSS_SHARE` of their delay.
+ */
 const LOSSES = 3;
 const LOSS_SHARE = 2 / 3;
 
@@ -31,7 +34,7 @@ interface RoundTrip {
 }
 
 export class LinkProbes {
-  /** Both oldest first. */
+  /** The send times of unanswered probes, and the completed round trips, both oldest first. */
   #sentAt: Instant[] = [];
   #roundTrips: RoundTrip[] = [];
   #closedSince: Instant | undefined;
@@ -57,7 +60,7 @@ export class LinkProbes {
     this.#roundTrips = [...this.#roundTrips, ...done].slice(-KEPT_MAX);
   }
 
-  /** Undefined if that is not known yet. */
+  /** The link's delay, or undefined if it is not known yet. */
   delayMs(now: Instant): number | undefined {
     const answered = this.#roundTrips.map(({ ms }) => ms);
     const ages = this.#sentAt.map((at) => now - at);
@@ -73,7 +76,7 @@ export class LinkProbes {
     return Math.max(meanMs, LOSS_SHARE * (lossMs - fastestMs));
   }
 
-  /** The longest first. Probes that have waited for the same packet count once. */
+  /** The round-trip times, longest first. Probes that have waited for the same packet count once. */
   get #waitsMs(): readonly number[] {
     const isOwnWait = ({ ms, endedAt }: RoundTrip, place: number): boolean => {
       const before = this.#roundTrips[place - 1];

@@ -16,11 +16,11 @@ import { markedOf, type State } from '../state.ts';
 import { LinkProbes } from './link-probes.ts';
 import { extendDeadlines, hasRoomElsewhere } from './deadlines.ts';
 
-/** Probes go on for so long after the last client. */
+/** How long probing continues after the last client activity. */
 const IN_USE_MS = 3_000;
 const IDLE_REPORT_MS = 2_000;
 
-/** Each slave probes so many of its successors by name, so that the cost does not grow with the cluster. */
+/** Each slave probes only this many successors in name order, so that the cost does not grow with the cluster. */
 const PEERS_MAX = 4;
 
 /** 1,600 bytes, more than an Ethernet frame. No lease is ever given under epoch 0. */
@@ -79,7 +79,7 @@ export function reportHealth(state: State): void {
   });
   const diskMs = health.disk.commitMs(now);
   const { heartbeatMs = IDLE_REPORT_MS } = state.view?.settings ?? {};
-  // The end of another's sickness may end the probes at any time.
+  // Promise frequent reports only while in use: probing because of a sick slave may stop at any time.
   const isInUse = now + 2 * heartbeatMs < inUseUntil(state);
   const nextMs = isInUse ? heartbeatMs : Math.max(heartbeatMs, IDLE_REPORT_MS);
   host.out.tell({ kind: 'health', atMs: now, wallMs: wall, systemWallMs: wall, diskMs, links, nextMs });

@@ -22,11 +22,11 @@ export interface OpenedDirectory {
   readonly taken: Taken;
   readonly state: State;
   readonly secret: ClusterSecret | undefined;
-  /** Undefined: it has no disk. */
+  /** The replica of the metadata log, or undefined if the slave has no disk. */
   readonly journal: JournalCopy | undefined;
 }
 
-/** What that server needs of the rest of the process. */
+/** What the client server needs from the rest of the process. */
 interface Wiring extends Pick<
   ConstructorParameters<typeof ClientServer>[0],
   'runner' | 'changeLibraries' | 'changeMaxmemory' | 'isAlone' | 'isReached'
@@ -66,7 +66,7 @@ export function clientServerOf(
   });
 }
 
-/** For CONFIG, with the names of Redis where it has one. */
+/** The settings that CONFIG shows, under Redis' names where they exist. */
 const configurationOf = ({ dir, storage, durability, logLevel, zone = '' }: SlaveConfig): Settings =>
   new Settings([
     ['maxclients', `${clientsMax()}`],

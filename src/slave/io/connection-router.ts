@@ -12,7 +12,7 @@ import type { Request, RespConnection, RespHandler } from '../../redis/protocol/
 import type { ServersShare } from '../../redis/session/io/process-info.ts';
 import { isGreeting } from '../serving/commands/greeting.ts';
 
-/** Who serves a connection. `isNew`: it has sent nothing yet. */
+/** The dispatcher that serves a connection. `isNew` means that the connection has sent nothing yet. */
 interface RoutedClient {
   readonly dispatcher: RespHandler;
   isNew: boolean;
@@ -23,11 +23,11 @@ export class ConnectionRouter implements RespHandler {
   readonly #slave: RespHandler;
   #gateway: RespHandler | undefined;
   #takesReaders = false;
-  /** Clients that wait until the cluster is known. Undefined: none has to. */
+  /** Clients that wait until the cluster is known. Undefined if clients need not wait. */
   #early: Set<RespConnection> | undefined;
   readonly #clients = new Map<RespConnection, RoutedClient>();
   #isDismissing = false;
-  /** Of the connections of servers that have closed. */
+  /** The totals of closed connections from other servers. */
   readonly #ofClosed = { accepted: 0, read: 0, written: 0 };
 
   constructor(slave: RespHandler) {

@@ -5,11 +5,11 @@
  *     waiting ─► dialling ─► registering ─► registered ─► (closed, refused, no answer) ─► waiting …
  *                 100 ms, doubling to 500 ms, after each failure; the servers in turn, at first without a pause
  *
- * A machine that is gone closes no connection. So a server that is silent is kept, and another one asked. If that one leads, it
- * takes the slave; otherwise it says who does.
+ * A dead machine closes no connections. So when the server falls silent, its link is kept while another server is
+ * tried. That server accepts the slave if it is the leader, and otherwise names the leader.
  *
- * The log says once that the slave waits, and once that it is registered. What the machine tells while there is no
- * registration is dropped: after the next one it tells again what matters. This file does not know what messages mean.
+ * Waiting and successful registration are each logged once. Messages from the state machine are dropped while the slave
+ * is unregistered; it resends what matters after registering. This file does not interpret messages.
  */
 import { type Address, formatAddress, parseAddress } from '../../common/address.ts';
 import { now } from '../../common/io/clock.ts';
@@ -33,7 +33,7 @@ export interface ControlEvents {
   registration(): Registration;
   /** `server`: the address that the link has reached. A name may have several, and the others may lead elsewhere. */
   message(message: ToSlave, server: Address): void;
-  /** The server asks the voter of its journal, whether this slave is registered or not. */
+  /** A request from the server to this slave's journal voter. It may come whether or not the slave is registered. */
   question(question: Question, answer: (answer: Answer) => void): void;
   closed(): void;
   /** `isLeaderInReach` has become false, or still is. */
@@ -44,8 +44,8 @@ const REDIAL = { firstMs: 100, maxMs: 500 };
 const DIAL_MS_MAX = 2_000;
 
 /**
- * Where others can be asked instead, each server gets no more time in the first rounds: a machine that is gone answers nobody.
- * Later ones are for a busy server, which needs longer, and have pauses.
+ * The dial timeout in the first rounds if there are several servers, since a dead machine never answers. Later rounds
+ * have pauses and a longer timeout, which a busy server needs.
  */
 const DIAL_MS_SHORT = 300;
 const SHORT_ROUNDS = 2;
@@ -53,16 +53,25 @@ const SHORT_ROUNDS = 2;
 /** A server must answer a registration within this time. Otherwise the next one is tried. */
 const REGISTRATION_MS_MAX = 5_000;
 
-/** For a leader that has just been lost. Its network may be the cause, and the next leader does not wait for long (U6). */
+/**
+ * The registration timeout for a just-lost leader. Its network may be at fault, and the next leader does not wait long
+ * (U6).
+ */
 const FORMER_LEADER_MS = 500;
 
-/** For so long it is not asked at all, unless another server names it, if the server in the same process can tell who leads. */
+/**
+ * How long a just-lost leader is skipped, unless another server names it. Applies only if a server in this process can
+ * tell who leads.
+ */
 const SKIPPED_MS = 3_000;
 
 const isSame = (a: Address | undefined, b: Address | undefined): boolean =>
   a?.host === b?.host && a?.port === b?.port;
 
-/** A server that sends the slave on to the one that was dialled is another one, to which that name has led (I18). */
+/**
+ * Notes whether the link reached the right server. A redirect to the dialled address shows that the name led to another
+ * server (I18).
+ */
 function noteAnswer(link: Link, server: Address, message: ToSlave): void {
   const leader = message.kind === 'refused' ? parseAddress(message.leader ?? '') : undefined;
   if (message.kind === 'registered' || (leader !== undefined && !isSame(leader, server)))
@@ -90,14 +99,14 @@ export class ControlLink {
   #server: Address | undefined;
   #isRegistered = false;
   #registeredAt: Instant = NEVER;
-  /** The server with which it was last registered, and when that link ended. */
+  /** The server that this slave was last registered with, and when that link ended. */
   #lost: { readonly server: Address | undefined; readonly at: Instant } | undefined;
   #isClosed = false;
   #isWaitTold = false;
   /** Why the last registration was refused. */
   #refusal: string | undefined;
   #turn = 0;
-  /** Since the last registration. */
+  /** The number of dials since the last registration. */
   #dials = 0;
   /** The servers that could not be dialled since a link was last opened. */
   readonly #unreached = new Set<Address>();
@@ -171,8 +180,8 @@ export class ControlLink {
   }
 
   /**
-   * Asks another server if this one has been silent for a failure timeout. `answeredAt`: when it last answered a heartbeat. One that
-   * has never done so may be out of their reach.
+   * Tries another server if the current one has been silent for a failure timeout. `answeredAt` is its last answer to a
+   * heartbeat. If it has never answered, nothing is done, since heartbeats may simply be unable to reach it.
    */
   lookElsewhere(answeredAt: Instant, failureTimeoutMs: number): void {
     const isAnswering = answeredAt > this.#registeredAt;
@@ -194,7 +203,8 @@ export class ControlLink {
     this.#dials += 1;
     const hasTime = this.#dials > this.#shortDials;
     const timeoutMs = hasTime ? DIAL_MS_MAX : DIAL_MS_SHORT;
-    // A frozen server accepts connections, too. But a starved one would only be made to begin again.
+    // Keep the handshake short, since a frozen server also accepts connections. But a starved server needs time, or it
+    // would only start over.
     const handshakeMs = hasTime || slackMs() > 0 ? HANDSHAKE_MS_MAX : undefined;
     return dialLink({ ...server, timeoutMs, handshakeMs, secret: this.#secret, handler });
   }
@@ -217,7 +227,7 @@ export class ControlLink {
             this.#leader = this.#otherThanPresent(parseAddress(message.leader ?? ''));
             return link.destroy(message.why);
           }
-          // It takes the slave.
+          // Any answer other than a refusal means that this server accepts the slave.
           if (message !== undefined) {
             cancelTimeout();
             this.#moveTo(link, server);
@@ -252,7 +262,7 @@ export class ControlLink {
     this.#isWaitTold = true;
   }
 
-  /** Sends what was told, and then closes the link. */
+  /** Sends the queued messages, and then closes the link. */
   close(): void {
     this.#isClosed = true;
     this.#isRegistered = false;
@@ -261,7 +271,7 @@ export class ControlLink {
     this.#link?.close();
   }
 
-  /** The one that leads, if we were told; otherwise they have their turns. */
+  /** The next server to dial: the leader if known, otherwise each server in turn. */
   #next(): Address | undefined {
     const leader = this.#leader ?? this.#first;
     this.#leader = this.#first = undefined;
@@ -359,7 +369,7 @@ export class ControlLink {
   #dialLater(why: string): void {
     if (this.#isClosed) return;
     if (!this.isLeaderInReach) this.#events.unreachable();
-    // It is on its way to the one that leads.
+    // A redirect to the leader needs no warning.
     if (this.#leader === undefined) this.#sayWait(why);
     // Clients may wait for a failover, and that waits for this slave to find the next leader.
     if (this.#dials > 0 && this.#dials < this.#shortDials) this.#dial();

@@ -24,9 +24,9 @@ export interface DiskSpaceOptions {
   readonly dir: string;
   /** The unused space inside the store's file. */
   readonly reusableBytes?: () => number;
-  /** How much larger that file may become, whatever the disk has. */
+  /** How much the store's file may still grow, regardless of free disk space. */
   readonly growthBytes?: () => number;
-  /** What waits in memory to be written there. */
+  /** The data in memory that is waiting to be written to the store's file. */
   readonly heldBytes?: () => number;
   /** Called with the first answer, and then whenever it changes. */
   readonly onChange: (isLow: boolean) => void;
@@ -44,13 +44,13 @@ const RESERVE_BYTES_MAX = 1_024 * MIB;
 /** There is enough space again only with a quarter more than the reserve. Otherwise a disk at the edge would flap. */
 const RECOVERED_SHARE = 1.25;
 
-/** So much of the reserve must be free on the disk itself. */
+/** The fraction of the reserve that must be free on the disk itself. */
 const ON_DISK_SHARE = 0.5;
 
 /** No disk fills faster than this. So the more space is left, the later the next look may be. */
 const FILLED_PER_MS = 2 * MIB;
 const LOOK_MS_MIN = 50;
-/** While space is low, or cannot be read. */
+/** The check interval while space is low, or cannot be read. */
 const LOW_LOOK_MS = 1_000;
 const LOOK_MS_MAX = 30_000;
 

@@ -10,7 +10,7 @@ import { LOG_LETTER } from '../log/store-layout.ts';
 import { journalDirectory } from './journal-copy.ts';
 import { readIdentity } from './store-identity.ts';
 
-/** Rewrites the directory of a slave that does not run. Returns why not. */
+/** Rewrites the directory of a stopped slave. Returns the reason if that fails. */
 export async function downgrade({ dir }: Pick<SlaveConfig, 'dir'>): Promise<string | undefined> {
   if (!existsSync(dir)) return `there is no directory ${dir}`;
   try {

@@ -8,10 +8,13 @@ import { LIBRARIES_BYTES_MAX, type LibrariesChange } from '../../redis/scripting
 /** Longer than the coordination server waits for all others to confirm a change. */
 const ANSWER_MS_MAX = 10_000;
 
-/** Each client has at most one. */
+/** The maximum number of pending changes. Each client has at most one. */
 const ORDERS_MAX = 64;
 
-/** The longest text of a control message. In JSON, only a control character of a library takes more than two. */
+/**
+ * The longest text of a control message. In JSON, only a library's control characters expand to more than two
+ * characters.
+ */
 const CHANGE_LENGTH_MAX = 4 * LIBRARIES_BYTES_MAX;
 
 type Kind = 'functions' | 'maxmemory';
@@ -20,7 +23,7 @@ const SHOWN_BY = { functions: 'FUNCTION LIST', maxmemory: 'CONFIG GET' } as cons
 
 const unanswered = (kind: Kind): string => `${LEADER_SILENT}: see with ${SHOWN_BY[kind]} whether it was done`;
 
-/** Undefined: it is done. */
+/** Why a change failed, or undefined on success. */
 type Refusal = string | undefined;
 
 interface Control {

@@ -43,10 +43,10 @@ export interface HeartbeatSender {
   readonly counters: HeartbeatCounters;
   /** Resolves when the worker runs, which on a busy machine may take longer than a failure timeout. */
   readonly started: Promise<void>;
-  /** Says who sends. Nothing is sent before this and `retarget` were called. */
+  /** Sets the sender's identity. Nothing is sent until both this and `retarget` have been called. */
   identify(identity: HeartbeatIdentity): void;
   setPace(pace: Pace): void;
-  /** Says to which coordination server. */
+  /** Sets the coordination server that gets the heartbeats. */
   retarget(target: Address): void;
   /** The peers that have not answered for a failure timeout. Heartbeats name as many of them as fit. */
   setUnheard(unheard: readonly SlaveId[]): void;
@@ -97,7 +97,7 @@ export function startHeartbeats(options: SenderOptions): HeartbeatSender {
       tell({ kind: 'target', target });
     },
     setUnheard: (unheard) => {
-      // Usually there are none, and the worker need not wake up for that.
+      // Usually no peer is unheard, and the worker need not be woken.
       if (unheard.length === 0 && told.length === 0) return;
       told = unheard;
       tell({ kind: 'unheard', unheard });

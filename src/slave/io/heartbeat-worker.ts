@@ -30,11 +30,11 @@ export interface HeartbeatIdentity {
   readonly slave: SlaveId;
   readonly store: StoreId;
   readonly bootNonce: string;
-  /** Signs the heartbeats, and their answers. In hex. */
+  /** The key that signs heartbeats and their answers, in hex. */
   readonly key: string;
 }
 
-/** What follows from the settings of the cluster. */
+/** The heartbeat timing, derived from the cluster's settings. */
 export interface Pace {
   readonly heartbeatMs: number;
   /** How often the watchdog looks at the main loop between two heartbeats. */
@@ -115,7 +115,9 @@ function keep({ heartbeatMs, looksPerBeat, turnMsMax }: Pace): void {
   timer = setInterval(look, heartbeatMs / looksPerBeat, looksPerBeat);
 }
 
-/** That the main loop has become busy, or hangs in a command, is told at once. */
+/**
+ * Runs the watchdog, and sends a heartbeat when due, or at once if the main loop has become busy or hangs in a command.
+ */
 function look(looksPerBeat: number): void {
   const before = watchdog.verdict;
   watchdog.look({ atMs: performance.now(), lateMs: timerLateMs(memory), usage, ...progressIn(cells) });
@@ -173,7 +175,7 @@ function openSocket(target: string, family: number): Socket {
     socket.bind({ address: family === 6 ? target : '127.0.0.1' });
   socket.on('message', (bytes) => {
     const answer = isSignedWith(key, bytes) ? decodeHeartbeatAnswer(contentOf(bytes)) : undefined;
-    // It answers a heartbeat that was never sent, or comes from another cluster's server.
+    // Ignore answers that are invalid, come from another cluster, or are for a heartbeat that was never sent.
     if (answer === undefined || answer.clusterId !== identity?.clusterId || answer.sequence > sequence)
       return;
     noteNow(memory, 'answeredAt');

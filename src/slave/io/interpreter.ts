@@ -1,11 +1,11 @@
-/** What runs the scripts of a slave: by the computer's clocks and heap, and with the slave's log for `redis.log`. */
+/** Creates a slave's script interpreter, with the real clocks and heap, and with the slave's log for `redis.log`. */
 import { getHeapStatistics } from 'node:v8';
 
 import { now, threadClock } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
 import { Interpreter } from '../../redis/scripting/interpreter.ts';
 
-/** For the levels of Redis: debug, verbose, notice and warning. */
+/** The log levels that correspond to Redis' debug, verbose, notice and warning. */
 const LEVELS = ['debug', 'debug', 'info', 'warn'] as const;
 const VERBOSE_LEVELS = ['debug', 'info', 'info', 'warn'] as const;
 

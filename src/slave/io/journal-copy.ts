@@ -38,7 +38,7 @@ export class JournalCopy {
     this.#prove = proverOf(secret);
   }
 
-  /** A damaged one is set aside. An empty one is another voter (J5). */
+  /** Opens the replica. A damaged store is set aside, and its empty replacement counts as a different voter (J5). */
   static async open(dir: string, events: Events): Promise<JournalCopy> {
     const own = journalDirectory(dir);
     finishSettingAside(own);
@@ -71,7 +71,7 @@ export class JournalCopy {
     }
   }
 
-  /** What the slave says of it when it registers. */
+  /** The signed description of this voter for the slave's registration. */
   claimFor(registration: Registration): Registration['keeper'] {
     const { store, durable: mark } = this.#voter;
     return { store, mark, proof: this.#prove(voterClaim(store, registration)).toString('base64') };

@@ -24,7 +24,7 @@ function quick(): TableStore {
   let scheduled = false;
   const completeAll = (): void => {
     scheduled = false;
-    // A `done` may hand in more. That is completed on the next turn.
+    // A `done` callback may submit more commits. They are completed on the next turn.
     for (let left = store.pending; left > 0; left -= 1) store.completeNext();
   };
   const store = createMemoryStore(() => {

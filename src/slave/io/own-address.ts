@@ -17,7 +17,7 @@ import { addressesOf } from '../../common/io/names.ts';
 export interface Network {
   /** The address that a name has on this machine, if it has one. */
   addressOf(host: string): Promise<string | undefined>;
-  /** Which of this machine's addresses a connection to that one would come from. */
+  /** The local address that a connection to `address` would come from. */
   ownAddressTowards(address: Address): Promise<string | undefined>;
 }
 
@@ -44,7 +44,7 @@ const system: Network = {
     }),
 };
 
-/** What is wrong, and the command to run instead. Undefined: nothing that can be seen from here. */
+/** An error message with the command to run instead, or undefined if no problem is visible from here. */
 export async function unreachableComplaint(
   config: Pick<SlaveConfig, 'host' | 'advertise' | 'coordination'>,
   argv: readonly string[],

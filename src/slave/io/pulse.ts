@@ -42,10 +42,12 @@ export interface PulseFacts {
 /** Members that elect their owner must hear that it is busy before their leases to it have run out. */
 const LOOKS_FOR_ELECTIONS = 4;
 
-/** For the work of a turn that has no limit of its own, such as a command on many millions of elements. */
+/**
+ * The time that a turn gets beyond the script limit, for unbounded work such as a command on many millions of elements.
+ */
 const TURN_MS_BESIDE = 25_000;
 
-/** A few lost datagrams do not explain so many failure timeouts without an answer. */
+/** Heartbeats count as unanswered after this many failure timeouts, which a few lost datagrams cannot explain. */
 const UNANSWERED_TIMEOUTS = 3;
 
 const paceOf = ({
@@ -58,7 +60,7 @@ const paceOf = ({
   turnMsMax: scriptTimeLimitMs + TURN_MS_BESIDE,
 });
 
-/** Until a registration names the settings of the cluster. */
+/** The pace until a registration brings the cluster's settings. */
 const FIRST_PACE = paceOf({ heartbeatMs: 200, replication: 'successor' });
 
 export class Pulse {

@@ -22,7 +22,7 @@ export interface SlaveOptions {
   readonly isOnlyMachine?: boolean;
   /** Whether a new cluster must keep its clients out, since the files of a Redis are to be loaded. */
   readonly expectsDump?: boolean;
-  /** Its entry in the list of coordination servers, if there is a list. */
+  /** The address of the coordination server in this process, if there is a list of servers. */
   readonly home?: Address | undefined;
 }
 
@@ -31,16 +31,16 @@ export interface ForDumps {
   readonly storeId: string;
   /** A count that grows with every change of the cluster's data (`change-count.ts`). */
   changes(): number;
-  /** Holds back the writes of clients. Returns how to let them go on. */
+  /** Pauses client writes. Returns a function that resumes them. */
   pauseWrites(): () => void;
 }
 
 export interface RunningSlave extends Running {
-  /** Its port for clients. */
+  /** The slave's port for clients. */
   readonly port: number;
-  /** Resolves when it knows who owns the partitions. */
+  /** Resolves when the slave knows who owns the partitions. */
   readonly served: Promise<void>;
-  /** For what only `piazza-server` offers them. */
+  /** Access to the client side, for features that only `piazza-server` offers. */
   readonly clients: Pick<Dispatcher<never>, 'settings' | 'accounts' | 'dataset'> & {
     readonly server: RespServer;
     readonly forDumps: ForDumps;
@@ -50,7 +50,7 @@ export interface RunningSlave extends Running {
   readonly figures: OwnFigures | undefined;
   /** Tells the leader at once that no probe may count on this slave any more. */
   announceStop(): void;
-  /** Asks that its partitions go on without it. It keeps its data, and serves clients meanwhile. */
+  /** Asks that the partitions continue without this slave, which keeps its data and serves clients meanwhile. */
   stepDown(): void;
   readonly hasSteppedDown: boolean;
   /** Takes no more commands of clients. Resolves when those that it has taken are answered. */

@@ -43,12 +43,15 @@ export class SlaveInfo {
     ];
   }
 
-  /** Of the partitions that it owns. */
+  /** The Keyspace section for the partitions that this slave owns. */
   get keyspace(): InfoSection {
     return keyspaceSection(this.#keyspace.of(this.#owned, wallNow()));
   }
 
-  /** Where the cluster is one Redis. A follower counts its own replica, which stands in while the master is silent. */
+  /**
+   * The sections for a cluster that acts as one Redis. A follower counts its own replica, as a fallback while the
+   * master is silent.
+   */
   get ofOneRedis(): readonly InfoSection[] {
     const { replicas, view, config } = this.#state;
     const [replica] = replicas;
@@ -60,10 +63,10 @@ export class SlaveInfo {
     return [['Piazza', [[IS_MASTER, this.#owned.length]]], ...keys];
   }
 
-  /** Its own share of `maxmemory`, and what it has counted of keys. */
+  /** The sections with this slave's share of `maxmemory` and its key counters. */
   get eviction(): readonly InfoSection[] {
     const { maxmemory, share, host, replicas } = this.#state;
-    // Of one that owns nothing, 0 would say that there is no bound.
+    // A slave that owns nothing shows the whole limit, because 0 would mean unlimited.
     const bytes = share === undefined || share.bytes === 0 ? maxmemory.bytes : share.bytes;
     const sections = evictionSections({ ...maxmemory, bytes }, share?.usedBytes, (count) =>
       count === 'leftoverRecords' ? leftoverRecordsOf(replicas) : host[count],

@@ -32,17 +32,17 @@ import { seedMemtables } from '../tables/memtable.ts';
 import { syncDirectory } from '../../storage/io/node-files.ts';
 
 export interface Identity {
-  /** The feature version of its cluster. Undefined in stores from before there were formats. */
+  /** The feature version of the store's cluster. Undefined in stores that predate formats. */
   readonly format?: number | undefined;
   readonly store: StoreId;
   /** The private key of which the store's id is the fingerprint. Undefined in stores of earlier versions. */
   readonly secret?: string | undefined;
-  /** Undefined: it has never belonged to a cluster. */
+  /** Undefined if the store has never belonged to a cluster. */
   readonly clusterId: string | undefined;
   readonly slave: SlaveId;
   /** How often this store was started, this time included. */
   readonly boots: number;
-  /** Empty if the system does not say. */
+  /** The kernel's boot id, or empty if the system has none. */
   readonly kernelBoot: string;
 }
 
@@ -52,7 +52,7 @@ export interface Taken {
   readonly isSameKernelBoot: boolean;
 }
 
-/** The directory is that of another slave. */
+/** Thrown if the directory belongs to another slave. */
 export class OtherSlave extends Error {
   override readonly name = 'OtherSlave';
   readonly slave: SlaveId;
@@ -88,7 +88,7 @@ export function openStore(
   });
 }
 
-/** @throws BrokenStore if the directory has the mark. */
+/** @throws BrokenStore if the directory is marked as failed. */
 export function checkNotFailed(dir: string): void {
   if (existsSync(join(dir, FAILED_FILE))) throw new BrokenStore(`it has failed before (${reasonIn(dir)})`);
 }
@@ -156,7 +156,8 @@ export async function takeIdentity(
     kernelBoot,
   };
   writeIdentity(store, identity);
-  // Also with `os`: the journal must never know a count that a power failure can take from the store (I2).
+  // Flush even with `--durability os`: the journal must never know a count that the store could lose in a power failure
+  // (I2).
   await store.flush();
   const isSameKernelBoot = before === undefined || (kernelBoot !== '' && before.kernelBoot === kernelBoot);
   return { identity, isSameKernelBoot };
@@ -174,8 +175,8 @@ function ownIdentityIn(store: DurableStore, config: SlaveConfig): Identity | und
 }
 
 /**
- * The store belongs to this cluster from now on. That is durable before it holds any of its data, or anything that only this
- * feature version knows: earlier versions must leave it alone then.
+ * Records the store's cluster and feature version. They become durable before any of the cluster's data, and before
+ * anything that needs this feature version, so that earlier versions leave the store alone.
  */
 export function belonging(
   store: OrderedStore,
@@ -197,7 +198,7 @@ function writeIdentity(store: OrderedStore, identity: Identity): void {
 export function readIdentity(store: DurableStore): Identity | undefined {
   const bytes = store.get(IDENTITY_KEY);
   if (bytes !== undefined) return unseal(bytes, 'the identity of this store') as Identity;
-  // The log is whole, so it is that of another program.
+  // An intact log without an identity belongs to another program.
   if (!isEmpty(store))
     throw new Error("this directory holds something other than a slave's data: choose another with --dir");
   if (!isEmpty(store.tables)) throw new BrokenStore('it holds data, but not the name of its slave');

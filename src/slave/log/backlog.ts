@@ -16,7 +16,7 @@ import { decodeItems, type Entry, entryBytes } from './entry.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { type Position, samePosition, START } from './position.ts';
 
-/** None of these throws if the disk refuses. */
+/** File access for the backlog. No method throws on a disk error. */
 export interface BacklogFiles {
   /** Whether the disk has more space than writes need. */
   hasRoom(): boolean;
@@ -33,7 +33,7 @@ export interface Logged {
 
 /** Entries of one partition that lie together. */
 interface Chunk {
-  /** The sequence number before the first. */
+  /** The sequence number before the chunk's first entry. */
   readonly after: number;
   readonly file: number;
   readonly position: number;
@@ -51,11 +51,11 @@ interface BacklogFile {
   chunks: number;
 }
 
-/** The bound is kept by deleting the oldest of so many files. */
+/** The backlog is split into this many files, and stays within its limit by deleting the oldest. */
 const FILES = 32;
-/** Each takes some 80 bytes of memory. */
+/** The maximum number of chunks. Each takes about 80 bytes of memory. */
 const CHUNKS_MAX = 262_144;
-/** Each may cost a seek. */
+/** The maximum number of chunks per read. Each may cost a disk seek. */
 const CHUNKS_AT_ONCE = 16;
 
 export class Backlog {
@@ -66,7 +66,7 @@ export class Backlog {
   readonly #files: BacklogFile[] = [];
   #lastNumber = 0;
 
-  /** `chunkBytes`: a single entry may be larger. */
+  /** `chunkBytes` limits the size of a chunk, except that a single entry may be larger. */
   constructor(disk: BacklogFiles, chunkBytes: number) {
     this.#disk = disk;
     this.#chunkBytes = chunkBytes;
@@ -130,25 +130,25 @@ export class Backlog {
     this.#disk.remove(oldest.number);
   }
 
-  /** Whether the log goes on from there, which is before its base. */
+  /** Whether the backlog continues from this position, which lies before the base of the in-memory log. */
   has(logged: Logged, { epoch, seq }: Position): boolean {
     return this.after(logged, seq, 0)[0]?.previousEpoch === epoch;
   }
 
-  /** About how many bytes it has after this entry. */
+  /** The approximate size of the backlog after entry `seq`. */
   bytesAfter(logged: Logged, seq: number): number {
     let bytes = 0;
     for (const { length } of this.#chunksAfter(logged, seq)) bytes += length;
     return bytes;
   }
 
-  /** No less than those of the entry after this one; 0 if it lacks that. */
+  /** An upper bound on the size of the entry after `seq`, or 0 if the backlog lacks that entry. */
   nextBytes(logged: Logged, seq: number): number {
     const [chunk] = this.#chunksAfter(logged, seq);
     return chunk?.length ?? 0;
   }
 
-  /** The next entries, until there are `bytes` of them. None if it lacks the first. */
+  /** The entries after `seq`, up to about `bytes`. Empty if the backlog lacks the first of them. */
   after(logged: Logged, seq: number, bytes: number): readonly Entry[] {
     const parts: (readonly Entry[])[] = [];
     let left = bytes;
@@ -174,7 +174,7 @@ export class Backlog {
     return entries?.length === items?.length && entries?.every(isRight) === true ? entries : undefined;
   }
 
-  /** From the one with the entry after `seq` on. */
+  /** Yields the chunks, starting with the chunk that holds the entry after `seq`. */
   *#chunksAfter(logged: Logged, seq: number): Generator<Chunk> {
     const kept = this.#keptOf(logged);
     if (kept === undefined || seq >= kept.end.seq) return;

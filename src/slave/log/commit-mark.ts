@@ -54,7 +54,7 @@ const isAhead = ({ table }: Marked): boolean => table.applied.seq > table.checkp
 const rowOf = ({ partition, table: { applied } }: Marked): Row => [partition, applied.epoch, applied.seq];
 
 /**
- * A position counts only in a log that has it.
+ * The committed position of each partition. A position is valid only if the partition's log contains it.
  * @throws BrokenStore when the checksum does not match.
  */
 export function readCommitMark(store: Pick<OrderedStore, 'get'>): ReadonlyMap<Partition, Position> {

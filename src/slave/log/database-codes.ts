@@ -1,6 +1,6 @@
 /**
- * The codes of databases in the log and in the store. Those that were in use while there were 256 databases have stayed, so the
- * further databases lie behind the hidden ones.
+ * The codes of databases in the log and in the store. They are compatible with the format that had only 256 databases,
+ * so the higher databases come after the hidden ones.
  *
  *     0 … 255 │ pages │ abandoned │ field notes of 0 … 255 │ marks │ swaps │ 256 … 16,383 │ their field notes │ indexes
  *
@@ -35,7 +35,7 @@ export function codeOf(database: number): number {
   return database;
 }
 
-/** A code that damage has made stands for no database, and stays as it is. */
+/** The inverse of `codeOf`. An invalid code from damaged data is returned unchanged. */
 export function databaseOfCode(code: number): number {
   let first = 0;
   for (const { from, to } of RUNS) {

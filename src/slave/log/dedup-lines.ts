@@ -12,7 +12,7 @@ import type { Brand } from '../../common/ids.ts';
 import { copyOfPart, putBytes, putText } from '../../common/util/short-copy.ts';
 import { writeU48 } from '../../common/util/u48.ts';
 
-/** Eight bytes, one character each: the first ones of the id of a gateway's directory. */
+/** The first eight bytes of the id of a gateway's directory, one character per byte. */
 export type WriterId = Brand<string, 'WriterId'>;
 
 /** A dedup entry, or what has changed in it. */
@@ -21,9 +21,9 @@ export interface Lines {
   readonly start: number;
   /** All writes up to this number are done, or will never be. */
   readonly done: number;
-  /** Writes that were not answered OK … */
+  /** The numbers of the writes whose answer was not OK. */
   readonly numbers: readonly number[];
-  /** … and what they were answered. */
+  /** The answers to the writes in `numbers`. */
   readonly answers: readonly Buffer[];
 }
 
@@ -38,13 +38,13 @@ const LONG_LENGTH_BYTES = 4;
 
 export const isLong = ({ length }: Buffer): boolean => length > SHORT_LENGTH_MAX;
 
-/** These stand for answers that are not kept. */
+/** Placeholders for answers that are not kept. */
 export const TOO_LONG = Buffer.from('too long');
 export const FORGOTTEN = Buffer.from('forgotten');
 const TOO_LONG_MARK = 0xffff;
 const FORGOTTEN_MARK = 0xfffe;
 
-/** What an entry says of the dedup entries. It is written into the entry directly: one buffer less for each. */
+/** The dedup changes of one log entry. They are encoded directly into the entry, which saves a buffer. */
 export class DedupChanges {
   readonly length: number;
   readonly #changes: readonly Lines[];
@@ -56,7 +56,7 @@ export class DedupChanges {
     this.length = length;
   }
 
-  /** Returns where they end. */
+  /** Encodes the changes at `at`, and returns the end offset. */
   putInto(target: Buffer, at: number): number {
     let end = at;
     for (const change of this.#changes) end = put(target, end, change);
@@ -70,12 +70,12 @@ export class DedupChanges {
   }
 }
 
-/** `guess`: the one that it probably is. To compare takes much less than to make a new string. */
+/** Reads a writer id. Returns `guess` if it matches, since comparing is much cheaper than creating a string. */
 export function idAt(buffer: Buffer, at: number, guess: WriterId | undefined): WriterId {
   let same = 0;
   if (guess !== undefined) while (same < ID_BYTES && buffer[at + same] === guess.charCodeAt(same)) same += 1;
   if (guess !== undefined && same === ID_BYTES) return guess;
-  return buffer.toString('latin1', at, at + ID_BYTES) as WriterId; // Any eight bytes can be one.
+  return buffer.toString('latin1', at, at + ID_BYTES) as WriterId; // Any eight bytes are a valid id.
 }
 
 function bytesOf({ answers }: Lines): number {
@@ -105,7 +105,7 @@ function put(target: Buffer, from: number, { writer, start, done, numbers, answe
   return at;
 }
 
-/** Where the answer ends that begins here. Behind the buffer: it is not whole. */
+/** The end offset of the answer at `at`. It lies beyond the buffer if the answer is truncated. */
 export function endOfAnswer(buffer: Buffer, at: number): number {
   const length = buffer.readUInt16BE(at + 6);
   const from = at + ANSWER_HEAD_BYTES;
@@ -120,7 +120,7 @@ export function answerAt(buffer: Buffer, at: number): Buffer {
   if (length === FORGOTTEN_MARK) return FORGOTTEN;
   const from = at + ANSWER_HEAD_BYTES + (length === LONG_MARK ? LONG_LENGTH_BYTES : 0);
   const to = endOfAnswer(buffer, at);
-  // What fills most of its buffer keeps little else in memory.
+  // An answer that fills most of its buffer need not be copied, since it pins little other memory.
   const isMost = length === LONG_MARK && 2 * (to - from) > buffer.buffer.byteLength;
   return isMost ? buffer.subarray(from, to) : copyOfPart(buffer, from, to);
 }

@@ -12,10 +12,10 @@
  * A client may number its writes, too (`PIAZZA ONCE`). Each of them counts as a new start of the client, so its dedup entry
  * holds the last one only. Their starts are above all those of gateways.
  *
- * The answer to `GETDEL` is the only thing that is left of the value. Such answers also stand in the gateway's *reply cache*
- * until it says that it has them (`PIAZZA HEARD`, E10). The reply cache is one more dedup entry, which begins anew, with the answers
- * that are left, each time that some are forgotten. So every replica forgets them with the same log entry, and slaves of
- * the version before do, too.
+ * The answer to `GETDEL` is all that is left of the value. Such answers are also kept in the gateway's *reply cache*
+ * until the gateway confirms them (`PIAZZA HEARD`, E10). The reply cache is one more dedup entry. To drop answers, it
+ * gets a new start that holds only the remaining ones. So all replicas drop them at the same log entry, even slaves of
+ * the previous version.
  *
  *     GETDEL 7, 8, 9     reply cache, start 1   7: "a"   8: "b"   9: "c"
  *     HEARD 8            reply cache, start 2   9: "c"
@@ -54,49 +54,52 @@ import {
 /** How a write is recognised when it comes again. */
 export interface Once {
   readonly writer: WriterId;
-  /** Which start of the writer sent it. */
+  /** The start (incarnation) of the writer that sent the write. */
   readonly start: number;
   /** Rises with each write of the writer to this partition. */
   readonly number: number;
-  /** The number of the write before it on its link; 0: it is the first since the writer began there. */
+  /** The number of the previous write on the same link, or 0 for the writer's first write there. */
   readonly after: number;
   /** Whether the writer says which answers it has (`PIAZZA HEARD`). Gateways of the version before do not. */
   readonly hears?: boolean | undefined;
-  /** Its answer is kept in the form in which it was asked for. By default, RESP2. */
+  /** The RESP version of the request, in which the answer is kept. The default is 2. */
   readonly protocol?: 2 | 3;
 }
 
 interface DedupEntry extends Lines {
   done: number;
-  /** The same, as of the last entry that was logged. Used only where writes are evaluated. */
+  /** The value of `done` as of the last log entry. Used only where writes are evaluated. */
   logged: number;
-  /** When it last changed. */
+  /** When this dedup entry last changed. */
   at: Stamp;
   numbers: number[];
   answers: Buffer[];
-  /** What its answers cost that count in `Kept`: the short ones, and the long ones. */
+  /** What this entry's short and long answers contribute to `Kept`. */
   bytes: number;
   longBytes: number;
 }
 
 /**
- * Answers of up to 64 KiB that have taken something away may cost so much for each gateway, and for all clients together. As much of the
- * log may be on its way to the replicas, and a gateway tells what it has heard after a quarter of it.
+ * The limit on kept answers of up to 64 KiB that hold removed data, per gateway and for all clients together. The same
+ * amount of log may be in flight to the replicas, and a gateway confirms its answers after a quarter of it.
  */
 const KEPT_BYTES_MAX = 16 << 20;
 
-/** What the answers cost that must be kept, roughly: those above 1 KiB for clients, and all in the reply caches of gateways. */
+/**
+ * The approximate cost of the answers that must be kept: clients' answers above 1 KiB, and everything in gateways'
+ * reply caches.
+ */
 export interface Kept {
   clients: number;
   replyCaches: number;
-  /** Those above 64 KiB count here instead. */
+  /** Answers above 64 KiB count in these two fields instead. */
   longClients: number;
   longReplyCaches: number;
 }
 
 export const nothingKept = (): Kept => ({ clients: 0, replyCaches: 0, longClients: 0, longReplyCaches: 0 });
 
-/** What an answer costs besides its bytes. With it, the number of answers in a reply cache also fits its 16 bits. */
+/** The fixed overhead of a kept answer. It also keeps the number of answers in a reply cache within 16 bits. */
 const ANSWER_COST = 300;
 
 /** There is one dedup entry for each gateway: the coordination server's and, in some clusters, each slave's. */
@@ -115,11 +118,11 @@ export const onceOfClient = ({ writer, number }: { writer: string; number: numbe
   after: 0,
 });
 
-/** What it costs to keep an answer of this weight that has taken something away. 0: there is always room for it. */
+/** The cost of keeping an answer of this size that holds removed data. 0 means that there is always room for it. */
 export const costToKeep = (once: Once, bytes: number): number =>
   bytes <= ANSWER_BYTES_MAX && isOfClient(once) ? 0 : bytes + ANSWER_COST;
 
-/** Also true of reply caches: slaves of the version before take them for clients. */
+/** Also true for reply caches, which slaves of the previous version treat as clients. */
 const isOfClient = ({ start }: Pick<Once, 'start'>): boolean => start >= CLIENTS_FROM;
 
 /** The starts of reply caches begin here. A client's number has at most 13 digits, so its starts are lower. */
@@ -127,11 +130,14 @@ const REPLY_CACHES_FROM = CLIENTS_FROM + 2 ** 46;
 
 const isReplyCache = ({ start }: Pick<Once, 'start'>): boolean => start >= REPLY_CACHES_FROM;
 
-/** Ids are random, so nobody else has this one. */
+/** The writer id of a gateway's reply cache. Ids are random, so it collides with no other. */
 const replyCacheOf = (writer: WriterId): WriterId =>
   (String.fromCharCode(writer.charCodeAt(0) ^ 0xff) + writer.slice(1)) as WriterId; // Eight bytes, too.
 
-/** What blocked clients of a gateway are served with is numbered and cached as if another gateway had written it (W13). */
+/**
+ * The writer for replies to a gateway's blocked clients. They are numbered and cached like the writes of another
+ * gateway (W13).
+ */
 export const deliveriesOf = ({
   writer,
   start,
@@ -157,9 +163,9 @@ const NO_CHANGES = new DedupChanges([]);
 
 export class DedupTable {
   readonly #dedupEntries = new Map<WriterId, DedupEntry>();
-  /** The one that was used last. Most writes come from one gateway, the coordination server's. */
+  /** The most recently used dedup entry. Most writes come from one gateway, the coordination server's. */
   #last: DedupEntry | undefined;
-  /** Those that have changed since the last entry was logged. */
+  /** The dedup entries that have changed since the last log entry. */
   #unlogged: DedupEntry[] = [];
   readonly #kept = nothingKept();
 
@@ -181,8 +187,8 @@ export class DedupTable {
   }
 
   /**
-   * The write was evaluated. What it did is in the next entry of the log, and so is this answer. `isTaken`: what it tells
-   * is not in the data any more, and there is room for it, however long it is.
+   * Records the answer to an evaluated write. It goes into the next log entry, with the write's effects. `isTaken`
+   * means that the answer holds data that the write removed, and that there is room to keep it, however long it is.
    */
   note(once: Once, reply: Reply, at: Stamp, isTaken = false): void {
     const { writer, number, hears, protocol = 2 } = once;
@@ -195,7 +201,10 @@ export class DedupTable {
     if (isCached) this.#cacheReply(writer, number, answer, at);
   }
 
-  /** A blocked client was served with this. It is in the next entry of the log, and stays until its gateway has heard it. */
+  /**
+   * Records the answer that served a blocked client. It goes into the next log entry, and stays until the gateway
+   * confirms it.
+   */
   noteDelivery(once: Once, answer: Buffer, at: Stamp): void {
     this.#markDone(once, at);
     this.#cacheReply(once.writer, once.number, answer, at);
@@ -208,7 +217,7 @@ export class DedupTable {
     return dedupEntry.start === start ? dedupEntry.done : undefined;
   }
 
-  /** What the writer's reply cache has behind this number. */
+  /** The answers in the writer's reply cache with numbers above `heard`. */
   cachedAfter(
     { writer, start }: Pick<Once, 'writer' | 'start'>,
     heard: number,
@@ -230,14 +239,17 @@ export class DedupTable {
     return dedupEntry;
   }
 
-  /** A new start of the writer numbers its writes anew. Followers take no answer below the `done` of the start before. */
+  /**
+   * Resets the reply cache for a restarted writer, whose numbers begin anew. Followers would ignore answers below the
+   * old `done`.
+   */
   #restartReplyCache(writer: WriterId, at: Stamp): DedupEntry {
     const replyCache = this.#nextReplyCache(writer, at);
     this.#setDone(replyCache, 0);
     return replyCache;
   }
 
-  /** An empty one, which takes the place of the writer's present one at every replica. */
+  /** Creates an empty reply cache, which replaces the writer's current cache at every replica. */
   #nextReplyCache(writer: WriterId, at: Stamp): DedupEntry {
     const { start = 0 } = this.#find(replyCacheOf(writer)) ?? {};
     return this.#dedupEntryOf(replyCacheOf(writer), Math.max(start + 1, replyCacheStartAt(at)), at);
@@ -245,7 +257,7 @@ export class DedupTable {
 
   #cacheReply(writer: WriterId, number: number, answer: Buffer, at: Stamp): void {
     const known = this.#find(replyCacheOf(writer));
-    // An owner of an earlier release has left the `done` of the start before.
+    // An owner of an earlier release may have left `done` at its value from the writer's previous start.
     const replyCache =
       known !== undefined && known.done < number ? known : this.#restartReplyCache(writer, at);
     replyCache.at = laterStamp(replyCache.at, at);
@@ -261,14 +273,14 @@ export class DedupTable {
     return this.#find(writer)?.start === start && this.#clearReplyCache(writer, number, at);
   }
 
-  /** Whether there is room for so much more that must be kept until this writer has heard it. */
+  /** Whether there is room for `bytes` more of answers, to be kept until this writer confirms them. */
   canKeep({ writer, start }: Once, bytes: number): boolean {
     const isNew = this.#find(writer)?.start !== start;
     const cached = isNew ? 0 : (this.#find(replyCacheOf(writer))?.bytes ?? 0);
     return (isOfClient({ start }) ? this.#kept.clients : cached) + bytes <= KEPT_BYTES_MAX;
   }
 
-  /** What has changed since the last entry, for the next one. */
+  /** Takes the changes since the last log entry, to be written into the next. */
   takeUnlogged(): DedupChanges {
     if (this.#unlogged.length === 0) return NO_CHANGES;
     const changes = new DedupChanges(this.#unlogged.map(changeIn));
@@ -276,29 +288,34 @@ export class DedupTable {
     return changes;
   }
 
-  /** All of it. */
+  /** Encodes all dedup entries. */
   encode(): Buffer {
     return new DedupChanges([...this.#dedupEntries.values()]).encode();
   }
 
-  /** All but `longDedupEntries`, which are too large to be written again and again. */
+  /** Encodes all but `longDedupEntries`, which are too large to be rewritten every time. */
   encodeShort(): Buffer {
     return new DedupChanges(
       [...this.#dedupEntries.values()].filter(({ longBytes }) => longBytes === 0),
     ).encode();
   }
 
-  /** Those with an answer above 64 KiB. Such a dedup entry changes only together with its start, or with what is done. */
+  /** The dedup entries with an answer above 64 KiB. Such an entry changes only when its `start` or `done` does. */
   get longDedupEntries(): readonly Lines[] {
     return [...this.#dedupEntries.values()].filter(({ longBytes }) => longBytes > 0);
   }
 
-  /** Takes in what was encoded here or at another slave, of the same time or later. It may come twice. */
+  /**
+   * Merges dedup changes that this or another slave encoded, at the table's point in time or later. Duplicates are
+   * harmless.
+   */
   take(buffer: Buffer, from: number, to: number, at: Stamp): void {
     for (let next = from; next < to;) next = this.#takeOne(buffer, next, at);
   }
 
-  /** The same for whole dedup entries, as a snapshot has them. They also bring answers from before those that are known here. */
+  /**
+   * Like `take`, for complete dedup entries from a snapshot, which may also bring answers older than those known here.
+   */
   takeWhole(buffer: Buffer, at: Stamp): void {
     for (let next = 0; next < buffer.length; next = this.#takeOne(buffer, next, at)) {
       const known = this.#find(idAt(buffer, next, undefined));
@@ -308,7 +325,7 @@ export class DedupTable {
     }
   }
 
-  /** Returns where the dedup entry ends that begins here. */
+  /** Merges the dedup entry at `from`, and returns its end offset. */
   #takeOne(buffer: Buffer, from: number, at: Stamp): number {
     const writer = idAt(buffer, from, this.#last?.writer);
     const start = readU48(buffer, from + ID_BYTES);
@@ -434,14 +451,15 @@ export class DedupTable {
     this.#kept[isReplyCache(dedupEntry) ? 'longReplyCaches' : 'longClients'] += longBytes;
   }
 
-  /** Begins the gateway's reply cache anew, with the answers behind this number. Returns whether anything is forgotten. */
+  /** Restarts the gateway's reply cache with only the answers after `upTo`. Returns whether any answer was dropped. */
   #clearReplyCache(writer: WriterId, upTo: number, at: Stamp): boolean {
     const before = this.#find(replyCacheOf(writer));
     const [first] = before?.numbers ?? [];
     if (before === undefined || first === undefined || first > upTo) return false;
     const { numbers, answers, done, longBytes } = before;
     const firstLeft = placeAfter(numbers, upTo);
-    // What is left is logged once more. With long answers that waits until as much is forgotten.
+    // The remaining answers are logged again. For long answers, wait until at least as many bytes are dropped as
+    // remain.
     const left = answers.slice(firstLeft).filter(isLong);
     if (2 * left.reduce((sum, { length }) => sum + length, 0) > longBytes) return false;
     const replyCache = this.#nextReplyCache(writer, at);
@@ -461,8 +479,8 @@ export class DedupTable {
 }
 
 /**
- * A reply cache that was idle is forgotten, at each replica at another time. By the partition's clock, which never goes back, the
- * next one begins above it everywhere.
+ * The start number for a new reply cache. Replicas drop an idle cache at different times, so the number comes from the
+ * partition's clock, which never goes back. It thus exceeds the old cache's number on every replica.
  */
 const replyCacheStartAt = (at: Stamp): number => REPLY_CACHES_FROM + Math.floor(at);
 
@@ -473,7 +491,7 @@ function forget(dedupEntry: DedupEntry, count: number): void {
   dedupEntry.answers = [FORGOTTEN, ...dedupEntry.answers.slice(count)];
 }
 
-/** The same, as far as this dedup entry tells. */
+/** The answer to a completed write, as far as this dedup entry knows it. */
 function answerIn({ numbers, answers }: Lines, number: number): Reply {
   const place = placeAfter(numbers, number - 1);
   const bytes = answers[place];
@@ -490,7 +508,7 @@ function placeAfter(numbers: readonly number[], number: number): number {
   return place;
 }
 
-/** Also that of a script: gateways tell of neither. */
+/** Also matches a script's OK. Gateways confirm neither kind of OK. */
 const isOk = (reply: Reply): boolean => reply instanceof Simple && reply.text === OK.text;
 
 const NO_NUMBERS: readonly number[] = [];

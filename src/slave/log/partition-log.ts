@@ -56,8 +56,8 @@ export class PartitionLog {
   }
 
   /**
-   * The last entry of the same epoch up to this place. A log with an entry at that place has this one, too: only one
-   * owner has written under that epoch.
+   * The last entry of the given epoch at or before `seq`. Any log that contains the given position also contains that
+   * entry, because only one owner writes in an epoch.
    */
   lastShared({ epoch, seq }: Position): number | undefined {
     let found = this.#base.seq;
@@ -83,7 +83,7 @@ export class PartitionLog {
     return found;
   }
 
-  /** The first entry of an epoch, of which `last` is one. Epochs never go down along the log. */
+  /** The first entry of the epoch that entry `last` belongs to. Epochs never go down along the log. */
   #firstOf(epoch: Epoch, last: number): number {
     let before = this.#base.seq;
     let first = last;
@@ -130,7 +130,7 @@ export class PartitionLog {
     const count = Math.min(seq, this.#end.seq) - this.#base.seq;
     if (count <= 0) return;
     this.#base = this.#positionAt(this.#base.seq + count);
-    // The end may be an entry, which keeps its slab.
+    // `#end` may be an `Entry`, which would keep its slab in memory.
     if (this.#base.seq === this.#end.seq) {
       this.#end = this.#base;
       this.#last = undefined;
@@ -160,7 +160,7 @@ export class PartitionLog {
     return this.between(seq, this.end.seq, bytesMax);
   }
 
-  /** The same, and none after `last`. */
+  /** Like `after`, but ends at entry `last`. */
   between(seq: number, last: number, bytesMax: number): readonly Entry[] {
     invariant(seq >= this.#base.seq, () => `the log begins after ${this.#base.seq}, not after ${seq}`);
     const found: Entry[] = [];

@@ -3,8 +3,8 @@
  *
  *     u32 length of the new value │ for each run: u16 offset │ u16 length │ bytes
  *
- * Bytes keep their places, and all beyond the old value are in a run. So a learner's value comes right with the last patch, even if its
- * snapshot has brought a later version than the first was made for (G7).
+ * Bytes never move, and all bytes beyond the old value's end are in a run. So a learner's value is correct after the
+ * last patch, even if its snapshot had a later version than the first patch was made for (G7).
  */
 import { databaseOf, type Key, PAGES } from '../../common/ids.ts';
 import type { KeyMap } from '../../common/util/key-map.ts';
@@ -20,13 +20,16 @@ const VALUE_BYTES = { min: 512, max: 0xffff };
 const HEAD_BYTES = 4;
 const RUN_HEAD_BYTES = 4;
 
-/** So many bytes are compared as one. */
+/** The granularity of the comparison. */
 const BLOCK_BYTES = 16;
 
 /** A patch is at most this share of its value. */
 const SHARE_MAX = 1 / 4;
 
-/** Longer pages are mostly the pieces of a string. In those of a collection the bytes move. */
+/**
+ * The smallest page worth patching. Larger pages are mostly pieces of strings; in a collection's pages, edits shift the
+ * bytes.
+ */
 const PAGE_BYTES_MIN = 2_048;
 
 export function isWorthPatching(effect: Effect): boolean {
@@ -35,7 +38,7 @@ export function isWorthPatching(effect: Effect): boolean {
   return effect.value.length >= PAGE_BYTES_MIN && databaseOf(effect.key) === PAGES;
 }
 
-/** `bases`: what some of the keys held before. */
+/** Replaces puts with patches where that pays. `bases` has the previous values of some of the keys. */
 export function withPatches(
   effects: readonly Effect[],
   bases: KeyMap<Buffer> | undefined,
@@ -89,7 +92,7 @@ function encoded({ list, bytes }: Runs, value: Buffer): Buffer {
   return patch;
 }
 
-/** Whether any bytes are one. */
+/** Whether arbitrary bytes are a well-formed patch. */
 export function isPatch(patch: Buffer): boolean {
   const length = patch.length < HEAD_BYTES ? Infinity : patch.readUInt32BE();
   let at = HEAD_BYTES;

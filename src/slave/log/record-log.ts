@@ -20,7 +20,7 @@ import { logKey } from './store-layout.ts';
 interface LogRecord {
   readonly index: number;
   readonly bytes: number;
-  /** The entries in it: `partition, seq, partition, seq, …`. */
+  /** The entries in the record: `partition, seq, partition, seq, …`. */
   readonly places: readonly number[];
 }
 
@@ -56,7 +56,10 @@ export function noteRecord(log: RecordLog, index: number, value: Buffer): void {
   log.nextIndex = index + 1;
 }
 
-/** None of the present records is to be kept. Since the last one always stays, this turn logs one, if only an empty one. */
+/**
+ * Marks all existing records for deletion. The last record always stays, so this turn logs a new one, even if it is
+ * empty.
+ */
 export function outdateRecords(log: RecordLog, items: Buffer[]): void {
   log.soundFrom = log.nextIndex;
   items.push(EMPTY);
@@ -89,7 +92,7 @@ export function trimRecords(
   ) {
     const entries: Droppable[] = [];
     for (let at = 0; at < record.places.length; at += 2) {
-      // They are in pairs.
+      // `places` holds pairs of partition and sequence number.
       entries.push({ partition: record.places[at] as Partition, seq: record.places[at + 1] ?? 0 });
     }
     if (!entries.every(({ partition, seq }) => isCheckpointed(partition, seq))) break;

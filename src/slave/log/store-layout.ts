@@ -46,10 +46,10 @@ import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
 
 export type TableId = Brand<number, 'TableId'>;
 
-/** One that a start needs, the present one, and one that is being cleared. */
+/** The tables per partition: the table that a restart needs, the current table, and a table that is being cleared. */
 const GENERATIONS = 3;
 
-/** The only one before the feature `table-generations`. */
+/** The id of a partition's first generation, which is its only table without the feature `table-generations`. */
 export const firstIdOf = (index: Partition): TableId => index as number as TableId;
 
 export const tableIdsOf = (index: Partition): readonly TableId[] =>
@@ -69,7 +69,7 @@ const LETTER = {
 
 const EXPIRY_LETTERS = [LETTER.expiry, LETTER.expiryElsewhere] as const;
 
-/** The keys of the log begin with it. */
+/** The first letter of all log keys. */
 export const LOG_LETTER = String.fromCharCode(LETTER.log);
 
 export const IDENTITY_KEY = Buffer.from([LETTER.identity]);
@@ -84,7 +84,7 @@ const EXPIRY_PREFIX_BYTES = 11;
 /** What a database other than 0 adds to a key. */
 const DATABASE_BYTES = 2;
 
-/** What a long key takes in a key of the store, and how much of that is its own beginning. */
+/** The bytes that a long key takes up in a store key, and how many of them are its own prefix. */
 const LONG_NAME_BYTES = SHORT_KEY_BYTES_MAX + 1;
 const BEGINNING_BYTES = LONG_NAME_BYTES - SHA256_BYTES;
 
@@ -98,7 +98,7 @@ function storedNameOf(name: Key): string {
   return bare.slice(0, BEGINNING_BYTES) + sha256(Buffer.from(bare, 'latin1')).toString('latin1');
 }
 
-/** What a key of the store lacks of this name. */
+/** The part of a long name that its store key omits. */
 export const restOfName = (name: Key): Buffer =>
   isLongKey(name) ? Buffer.from(nameOf(name).slice(BEGINNING_BYTES), 'latin1') : EMPTY;
 
@@ -159,7 +159,7 @@ function expiryPlace(letter: number, index: TableId, at: number): Buffer {
 
 export const instantOfExpiry = (bytes: Buffer): number => bytes.readDoubleBE(3);
 
-/** Of an entry of the index. */
+/** The key that a record of the expiry index refers to. */
 export const keyOfExpiry = ({ key: bytes, value: rest }: StoredRecord): Key =>
   bytes[0] === LETTER.expiry
     ? nameIn(bytes, EXPIRY_PREFIX_BYTES, rest)
@@ -181,7 +181,7 @@ const nameStartIn = (bytes: Buffer): number =>
 export const isOfLongKey = (bytes: Buffer): boolean =>
   bytes.length > LONG_NAME_BYTES && bytes.length - nameStartIn(bytes) === LONG_NAME_BYTES;
 
-/** Of a key that `dataKey` has written, and the rest of its name. */
+/** Rebuilds a key from the output of `dataKey` and the rest of its name. */
 export function keyOfData(bytes: Buffer, rest: Buffer): Key {
   const database = databaseOfData(bytes);
   const name = nameIn(bytes, nameStartIn(bytes), rest);
@@ -196,7 +196,10 @@ function nameIn(bytes: Buffer, from: number, rest: Buffer): Key {
 /** A key with the name that stands for it in the store. A long one stays long. */
 export const asStored = (name: Key): Key => keyOfData(dataKey(firstIdOf(partition(0)), name), EMPTY);
 
-/** Whether this may be the partition's sum, or the record or index entry of such a key, `asStored`. It takes damaged keys, too. */
+/**
+ * Whether a store key may be the table's sum, or the record or index entry of a key that `isMeant` accepts in its
+ * `asStored` form. The store key may be damaged.
+ */
 export function mayBelongTo(bytes: Buffer, index: TableId, isMeant: (key: Key) => boolean): boolean {
   if (!isOfTable(bytes, index)) return false;
   if (bytes[0] === LETTER.sum || bytes[0] === LETTER.totals) return true;
@@ -255,11 +258,11 @@ function placeIn(index: TableId, ...numbers: readonly number[]): Buffer {
   return Buffer.concat([partitionKey(LETTER.data, index), bytes]);
 }
 
-/** What expires, in database 0 and in the others. */
+/** The spans of the expiry index, for database 0 and for the others. */
 export const expirySpans = (index: TableId): readonly Span[] =>
   EXPIRY_LETTERS.map((letter) => partitionSpan(letter, index));
 
-/** The part of these that has expired by then. */
+/** The parts of `expirySpans` that have expired by `now`. */
 export const expiredSpans = (index: TableId, now: number): readonly Span[] =>
   EXPIRY_LETTERS.map((letter) => ({
     from: partitionKey(letter, index),

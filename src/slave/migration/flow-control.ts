@@ -21,8 +21,9 @@ function isAheadOfTables(replica: Replica, host: Host): boolean {
 }
 
 /**
- * If so, the acknowledgement comes from `sendWithheldAcks`. `isOld`: the entry was committed when it was sent. New ones come without
- * being asked for, and the adoption waits for their acknowledgement.
+ * Whether the learner withholds its acknowledgement, which `sendWithheldAcks` then sends later. `isOld` means that the
+ * entry was already committed when sent. New entries are exempt: they come unrequested, and the adoption waits for
+ * their acknowledgement.
  */
 export function withholdsAck(
   replica: Replica,

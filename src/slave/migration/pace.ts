@@ -19,7 +19,7 @@ const PARTS_OUT_MAX = 4;
 /** One part of a snapshot: large enough to fill a link, small enough not to hold up a turn. */
 const PART: RangeLimit = { records: 2_048, bytes: 512 << 10 };
 
-/** How much longer than usual a learner may take for so many bytes. What is sent again meanwhile only piles up behind them. */
+/** The extra time that a learner gets for receiving `bytes`. Anything resent meanwhile would only queue behind them. */
 export const transferMsOf = (bytes: number): number => 1_000 * Math.floor(bytes / (4 << 20));
 
 export const newPace = (bytesPerSecond: number, now: Instant, part = PART): CopyPace => ({

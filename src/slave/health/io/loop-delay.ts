@@ -11,7 +11,7 @@ export class LoopDelay {
   #lookedAt = now();
   #longestMs = 0;
 
-  /** `isWanted`: whether to go on measuring, which wakes the loop. */
+  /** Returns and resets the longest stall. `isWanted` says whether to keep measuring, which wakes the loop. */
   take(isWanted: boolean): number {
     if (this.#timer !== undefined) this.#look();
     const ms = this.#longestMs;

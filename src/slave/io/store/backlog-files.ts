@@ -17,10 +17,13 @@ import { openFile } from '../../../storage/io/node-files.ts';
 
 const NAME = /^backlog\.\d+$/;
 
-/** The slave refuses writes below its reserve, and a dump fails a little earlier. */
+/**
+ * The free space that the backlog leaves, as a multiple of the reserve. Writes are refused below the reserve, and dumps
+ * a little above.
+ */
 const SPARE_RESERVES = 2;
 
-/** Before the store is opened, which may need the space. */
+/** Call before opening the store, which may need the space. */
 export function removeEarlierBacklog(dir: string, log: Log): void {
   const names = existsSync(dir) ? readdirSync(dir).filter((name) => NAME.test(name)) : [];
   if (names.length > 0) checkNotInUse(dir);

@@ -9,7 +9,7 @@ export function giveUpStore(options: SlaveOptions, error: Error): void {
   const { config, ending } = options;
   const isMarked = !lackedSpace(error) && config.storage === 'lmdb' && markFailed(config.dir, error.message);
   const restarts = isMarked && error instanceof BrokenStore && mayRebuild(options);
-  // When this turn ends, the system has the slave's last messages.
+  // Wait for the end of this turn, when the slave's last messages have reached the operating system.
   setImmediate(() => {
     if (restarts) ending.restart(`the data in ${config.dir} is damaged: ${error.message}`);
     else ending.fail(failureLine(options, error));

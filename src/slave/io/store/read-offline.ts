@@ -1,4 +1,4 @@
-/** Reads the directory of a slave that does not run. It counts as no start, and nothing is added to it. */
+/** Reads the directory of a stopped slave, without counting a start or adding anything to it. */
 import { FEATURE_VERSION } from '../../../common/feature-version.ts';
 import { now, wallNow } from '../../../common/io/clock.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
@@ -15,17 +15,17 @@ import type { Table } from '../../tables/tables.ts';
 import { readIdentity } from '../store-identity.ts';
 
 /**
- * Gives `use` the tables of the partitions of which it is a member, or was until it stepped down, with their
- * whole logs applied: the last entries may have been acknowledged, although this slave has not heard so. `former`: of how
- * many of them it is a member no longer.
- * @throws BrokenStore or StoreFailure if it is damaged, or in use.
+ * Calls `use` with the tables of the partitions that the slave is a member of, or was until it stepped down. Their logs
+ * are applied in full, since the last entries may have been acknowledged without this slave knowing. `former` is the
+ * number of those partitions that it has left.
+ * @throws BrokenStore or StoreFailure if the directory is damaged or in use.
  */
 export async function readOffline<Result>(
   dir: string,
   use: (store: TableStore, tables: readonly Table[], former: number) => Result,
 ): Promise<Result> {
   const options = { dir, durability: 'fsync', logLetter: LOG_LETTER, isIntact: isIntactRecord } as const;
-  // Every read of a store that has failed throws.
+  // No failure handler is needed: every read of a failed store throws.
   const store = openDiskStore({ ...options, onFailure: () => undefined });
   try {
     const identity = readIdentity(store);

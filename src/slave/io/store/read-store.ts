@@ -15,11 +15,11 @@ import { type Taken, takeIdentity } from '../store-identity.ts';
 import { BacklogOnDisk } from './backlog-files.ts';
 import { memoryLimitBytes } from '../../../common/io/resources.ts';
 
-/** No slave writes so many records of its log in a millisecond. */
+/** An upper bound on the log records that a slave can write per millisecond. */
 const RECORDS_A_MS = 1_000;
 
 interface Start {
-  /** It names this start. */
+  /** Identifies this start of the process. */
   readonly nonce: string;
   /** Why the store is salvaged, if it is. */
   readonly damage: string | undefined;

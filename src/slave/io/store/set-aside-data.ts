@@ -9,7 +9,10 @@ import { messageOf } from '../../../common/util/thrown.ts';
 import { hasMember, type Member, type View } from '../../../common/view.ts';
 import type { State } from '../../state.ts';
 
-/** A new leader takes every slave for alive and sound at first. */
+/**
+ * The wait before the last folder is deleted, because a new leader at first assumes that every slave is alive and
+ * healthy.
+ */
 const CERTAIN_MS = 30_000;
 
 export class SetAsideData {

@@ -34,7 +34,7 @@ export interface Opened {
 }
 
 export interface Opening {
-  /** It names this start. */
+  /** Identifies this start of the process. */
   readonly nonce: string;
   readonly events: StoreEvents;
 }
@@ -65,7 +65,7 @@ export async function openOrReplace(options: SlaveOptions, opening: Opening): Pr
   }
 }
 
-/** After an earlier start. */
+/** Cleans up what an earlier run has left unfinished. */
 function cleanUp({ config: { dir }, log }: SlaveOptions): void {
   try {
     finishSettingAside(dir);
@@ -76,7 +76,7 @@ function cleanUp({ config: { dir }, log }: SlaveOptions): void {
   }
 }
 
-/** Whatever is wrong with the store is found again when it is opened. */
+/** A failure is only logged: any problem with the store shows up again when it is opened. */
 async function compactIfAsked({ config, log }: SlaveOptions): Promise<void> {
   if (config.compact === 'no') return;
   log.info(`compacting ${config.dir}`);
@@ -88,7 +88,7 @@ async function compactIfAsked({ config, log }: SlaveOptions): Promise<void> {
 
 async function salvage(options: SlaveOptions, opening: Opening, why: string): Promise<Opened> {
   const { dir } = options.config;
-  // From now on its log would pass for whole.
+  // Mark the directory first, because after salvaging its log would look intact.
   if (!markFailed(dir, why))
     throw new Error(`cannot write in ${dir}: copy it to a sound disk, and salvage it there`);
   try {
@@ -101,7 +101,7 @@ async function salvage(options: SlaveOptions, opening: Opening, why: string): Pr
   }
 }
 
-/** `damage`: why it is salvaged. */
+/** If `damage` is given, the store is salvaged for that reason. */
 async function open(options: SlaveOptions, { nonce, events }: Opening, damage?: string): Promise<Opened> {
   let isKept = true;
   const onDamage = (why: string): void => (isKept ? events.onDamage?.(why) : undefined);
