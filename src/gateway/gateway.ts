@@ -236,7 +236,9 @@ function admit(state: State, command: Routed, { client, deadline, now }: Arrival
       const order = { request, client, write, isWatch, isTransaction, isForOwner, deadline, bytes, scripts };
       const lane = laneOf(state, command.partition);
       lane.hasWaits ||= isWait;
-      return enterOrAsk(state, lane, newForward(order, lane, undefined), now);
+      const forward = newForward(order, lane, undefined);
+      if (isWait) state.waits.set(client, forward);
+      return enterOrAsk(state, lane, forward, now);
     }
     case 'split':
       return admitSplit(state, command, { client, deadline, now });
@@ -311,6 +313,8 @@ function onClientClosed(state: State, client: number, isStillReading: boolean): 
     sweep(state, lane.returned, isTheirs);
     sweep(state, lane.waiting, isTheirs);
   }
+  const wait = state.waits.get(client);
+  if (wait !== undefined) wait.isAbandoned = true;
   if (!isStillReading) forgetReaders(state, client);
 }
 

@@ -76,6 +76,8 @@ export function answer(state: State, forward: Forward, raw: Buffer): void {
   forward.bytes = EMPTY;
   forward.scripts = NO_SCRIPTS;
   state.live -= 1;
+  if (forward.isTransaction && state.waits.get(forward.client) === forward)
+    state.waits.delete(forward.client);
   if (forward.reader !== undefined) forward.reader.atOwner -= 1;
   invariant(state.live >= 0, 'no more commands are answered than came');
   const { merge } = forward;
@@ -313,7 +315,7 @@ const isReadAgain = ({ lane, client, write }: Forward, raw: Buffer): boolean =>
   ![...(lane?.link?.inflight ?? [])].some((behind) => behind.lane === lane && behind.client === client);
 
 function comeBack(state: State, lane: Lane, forward: Forward, now: Instant): void {
-  if (lane.lost || isOver(state, forward, now)) {
+  if (lane.lost || forward.isAbandoned || isOver(state, forward, now)) {
     giveUp(state, forward);
     return;
   }

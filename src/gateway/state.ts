@@ -110,6 +110,8 @@ export interface Forward {
   refusal: Buffer | undefined;
   /** The slave whose link broke while this was in flight. */
   lostAt: SlaveId | undefined;
+  /** A wait whose client has left. It is not sent again, or it would pop an element that nobody gets. */
+  isAbandoned: boolean;
   /**
    * An answered command is never answered again. If still in a link's queue, it is a tombstone, and the late reply is
    * ignored.
@@ -285,6 +287,8 @@ export interface State {
   readersCount: number;
   /** Blocked lanes with commands in flight or queued. An idle lane may stay here until the next tick. */
   readonly troubled: Set<Lane>;
+  /** The unanswered wait of each client. */
+  readonly waits: Map<number, Forward>;
   /** The lanes with unacknowledged answers, the size of those answers, and when to acknowledge them (`heard.ts`). */
   readonly untold: Set<Lane>;
   untoldBytes: number;
@@ -327,6 +331,7 @@ export function newState(config: Config): State {
     readers: new Map(),
     readersCount: 0,
     troubled: new Set(),
+    waits: new Map(),
     untold: new Set(),
     untoldBytes: 0,
     tellAt: undefined,
@@ -418,6 +423,7 @@ export function newForward(order: Order, lane: Lane | undefined, merge: Merge | 
     scripts: order.scripts ?? NO_SCRIPTS,
     refusal: undefined,
     lostAt: undefined,
+    isAbandoned: false,
     answered: false,
     raw: undefined,
     reply: undefined,
