@@ -46,7 +46,7 @@ type Hearing = {
 };
 
 function converse(state: State, speaker: Speaker, message: PeerMessage): void {
-  // The kind of the message has chosen the function.
+  // The cast is safe, because the handler was chosen by the message's kind.
   const hear = hearing[message.kind] as (state: State, speaker: Speaker, message: PeerMessage) => void;
   hear(state, speaker, message);
 }
@@ -101,7 +101,7 @@ const hearing: Hearing = {
     });
   },
 
-  // Only some of the replication protocols say these.
+  // The messages from here to `elected` are used by only some replication protocols.
   query(state, speaker, { sentAt, items }) {
     forShared(state, speaker, items, (replica, item) => {
       state.host.protocol.strongReads?.onQuery(replica, { from: speaker.from, sentAt }, item, state.host);

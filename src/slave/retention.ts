@@ -10,14 +10,14 @@ import type { State } from './state.ts';
  */
 export const RETIRED_KEEP_MS = 300_000;
 
-/** By default, the backlog has up to this share of the tables, or so many bytes. */
+/** By default, the backlog may grow to this fraction of the tables' size, but at least to `BACKLOG_BYTES_MIN`. */
 const BACKLOG_SHARE = 0.25;
 const BACKLOG_BYTES_MIN = 2 ** 30;
 
 /** Entries go to the backlog in batches of this share of what is kept, so that those of a partition lie together. */
 const BATCH_SHARE = 1 / 16;
 
-/** For so long after an archiver was last heard, the backlog takes what it lacks. */
+/** How long after an archiver was last heard the backlog keeps the entries that it lacks. */
 const ARCHIVER_KEEP_MS = 24 * 3_600_000;
 
 /** With several archivers, the one that is behind counts as long as it is heard. */
@@ -70,8 +70,8 @@ function dropRecords(state: State, keepBytes: number): ReadonlyMap<Replica, numb
 }
 
 /**
- * A learner may need everything after this again: at first the log from where it began, later what it has not
- * acknowledged. One that is fed from the backlog holds nothing in memory.
+ * The entry after which the log must stay in memory for a learner: at first its starting point, later its last
+ * acknowledgement. A learner that is fed from the backlog pins nothing in memory.
  */
 function lackedAfter(replica: Replica): number {
   const seq = learnerSeqOf(replica);

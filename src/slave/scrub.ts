@@ -16,15 +16,15 @@ import type { AllCounted } from './tables/audit.ts';
 import { confirmTable } from './tables/table-recovery.ts';
 import type { Table } from './tables/tables.ts';
 
-/** The rest after a slice is so many times as long as the slice, within these bounds. */
+/** The pause after a slice, as a multiple of the slice's duration, within the bounds below. */
 const REST_FACTOR = 30;
 const REST_MS_MIN = 100;
 const REST_MS_MAX = 2_000;
 
-/** While the event loop is loaded, rests are so many times as long. The search for the extent of known damage does not yield. */
+/** The factor by which pauses grow while the event loop is loaded, except when surveying known damage. */
 const YIELD_FACTOR = 5;
 
-/** After a slice that has taken longer, the next one is half as large, down to this share of the usual one. */
+/** A slice that takes longer than this halves the next slice, down to `SHARE_MIN` of the usual size. */
 const SLOW_SLICE_MS = 10;
 const SHARE_MIN = 1 / 16;
 
@@ -72,7 +72,7 @@ export function scrubSome(state: State): void {
 }
 
 function takeAudit({ host, replicas }: State): void {
-  const audit = host.tables.deferredCheck?.takeAudit() as AllCounted | undefined; // It is that of `StoreAudit`.
+  const audit = host.tables.deferredCheck?.takeAudit() as AllCounted | undefined; // Produced by `StoreAudit`.
   if (audit === undefined) return;
   for (const replica of replicas)
     if (replica !== undefined) unlessBroken(host, replica.table, () => confirmTable(replica.table, audit));

@@ -39,7 +39,7 @@ export function onCopyBegin(replica: Replica, owner: Member, begin: Begin, host:
   const hasIt = isMember(replica) && configuration.epoch >= begin.epoch;
   if (hasIt) return;
   if (begin.grow > boundTo(replica)) return startLesson(replica, owner, begin, host);
-  // Its owner has begun a later copy meanwhile, under the same epoch or a newer one.
+  // The message is stale if the same owner has since begun a later copy, under the same epoch or a newer one.
   const isLate =
     begin.grow > replica.fence && learning?.owner.slave === owner.slave && begin.epoch <= learning.base;
   if (!isLate) host.protocol.elections?.refuse(replica, owner.slave, begin.epoch, host);
@@ -50,7 +50,7 @@ const isRepeated = ({ grow, epoch }: Begin, learning: Learning): boolean =>
   grow === learning.grow && epoch <= learning.base;
 
 function startLesson(replica: Replica, owner: Member, begin: Begin, host: Host): void {
-  // It could store nothing (K2).
+  // A damaged slave cannot store a copy (K2).
   if (host.damage !== undefined) return;
   const { mode, base, epoch, grow } = begin;
   const lesson = { grow, base: epoch, owner, next: 0, begin: base };

@@ -38,10 +38,10 @@ const HOLD_BACK_MS = 100;
 /** A learner that makes no progress for this many lease times is given up. */
 const STALLED_LEASES = 20;
 
-/** A learner that withholds says so at least twice a second. */
+/** How long a notice of a withheld acknowledgement counts. The learner repeats it at least twice a second. */
 const WITHHELD_MS = 3_000;
 
-/** So much of the backlog, of all partitions, is sent even if the tables are smaller. */
+/** A backlog of up to this size, over all partitions, is preferred to a full sync even if the tables are smaller. */
 const CHEAP_BYTES = 256 << 20;
 
 type Order = ToSlave & { readonly kind: 'grow' };
@@ -60,7 +60,7 @@ export function onGrow(replica: Replica, order: Order, host: Host): void {
   startGrow(replica, role, { epoch, learner, start: undefined, instead: undefined }, host);
 }
 
-/** Begins to copy the partition to a slave. When that has everything, it may become a member. */
+/** Begins to copy the partition to a learner, which may become a member once it has everything. */
 export function startGrow(
   replica: Replica,
   role: Owner,
@@ -111,7 +111,7 @@ function refusalOf(replica: Replica, { epoch, base }: Order): string | undefined
 function begin(replica: Replica, grow: Grow, host: Host): void {
   const { partition } = replica;
   grow.askedAt = host.now;
-  // Not even its WAL is whole, and the learner would pass for sound (K8).
+  // A salvaged store is never copied: even its WAL may be incomplete, and the learner would pass for intact (K8).
   if (isSalvaged(host)) return;
   host.out.send(grow.learner.member.slave, {
     kind: 'copy-begin',
@@ -137,7 +137,8 @@ export function onCopyOffer(
   const isAwaited = grow?.epoch === number && grow.learner.member.slave === from;
   if (!isAwaited || grow.stage !== 'copying' || grow.part !== -1) return;
   const leadsOn = canLeadOn(replica, has, host);
-  // What the learner has may be the last sound copy, so it is not wiped for one that cannot be made (K5).
+  // The learner may hold the last intact copy, so do not wipe it for a full sync that this damaged table cannot supply
+  // (K5).
   if (!leadsOn && replica.table.isDamaged) return;
   grow.mode = leadsOn ? 'onward' : 'anew';
   grow.begin = leadsOn ? has : replica.table.applied;
@@ -149,7 +150,7 @@ function canLeadOn(replica: Replica, has: Position, host: Host): boolean {
   return has.seq > 0 && has.seq <= committed && (log.has(has) || isWorthBacklog(replica, has, host));
 }
 
-/** Whether the backlog reaches back to there, and costs less than a full sync. */
+/** Whether the backlog reaches back to the learner's position, and costs less than a full sync. */
 function isWorthBacklog(replica: Replica, has: Position, { backlog, comparing }: Host): boolean {
   if (backlog?.has(replica, has) !== true) return false;
   const { bytes, isDamaged } = replica.table;
@@ -158,7 +159,7 @@ function isWorthBacklog(replica: Replica, has: Position, { backlog, comparing }:
   );
 }
 
-/** The learner has everything before part `next` durably. 0: it is ready to begin. */
+/** The learner has durably stored everything before part `next`. With `next` 0, it is ready to begin. */
 export function onCopyState(replica: Replica, from: SlaveId, state: CopyState, host: Host): void {
   const grow = growOf(replica);
   if (grow?.epoch !== state.grow || grow.learner.member.slave !== from || grow.stage !== 'copying') return;
@@ -227,7 +228,7 @@ function sendPart(replica: Replica, grow: Grow, host: Host): void {
   const { partition, committed } = replica;
   if (!hasRoom(host.pace, grow, host.now)) return wait(host.pace, replica, grow);
   const read = readPart(replica, grow, host);
-  // The grow makes no progress from here on, and is given up for that.
+  // The table is damaged. The grow now makes no progress, and will time out.
   if (read === undefined) return;
   const { records, next } = read;
   grow.next = earlier(grow.next, next);
@@ -318,7 +319,7 @@ const isClosing = (role: Owner): boolean =>
 export const isHeldBack = ({ role }: Replica): boolean =>
   role.kind === 'owner' && (isClosing(role) || role.grow?.throttle.isHolding === true);
 
-/** Then reads need not wait with them. */
+/** Whether writes are held back only by the throttle, in which case reads need not wait. */
 export const isOnlyThrottled = ({ role }: Replica): boolean =>
   role.kind === 'owner' && role.grow?.throttle.isHolding === true && !isClosing(role);
 
@@ -335,8 +336,8 @@ function startAdoption(replica: Replica, grow: Grow, host: Host): void {
   grow.heldBackUntil ??= after(host.now, HOLD_BACK_MS);
   persistLarger(replica, larger, host);
   host.out.afterDurable((durable) => {
-    // It may have been fenced in the meantime. Then nobody has heard of the larger configuration, and the fence's hard state
-    // has replaced the one above.
+    // The replica may have been fenced in the meantime. Then nobody has heard of the larger configuration, and the
+    // fence's hard state has replaced the one above.
     if (growOf(replica) !== grow || isFenced(replica)) return;
     adoptLarger(replica, larger, durable);
     replica.durableFence = grow.epoch;
@@ -363,7 +364,7 @@ export function onDropGrow(replica: Replica, epoch: Grow['epoch'], host: Host): 
   tellDropped(replica, epoch, 'the full sync was cancelled', host);
 }
 
-/** The coordination server then forgets the number, so the order must not be carried out if it comes again (G3). */
+/** Reports a dropped grow. The coordination server then forgets its epoch, so a repeated order must be refused (G3). */
 function tellDropped(replica: Replica, epoch: Grow['epoch'], why: string, host: Host): void {
   if (epoch > replica.droppedGrow) replica.droppedGrow = epoch;
   host.out.tell({ kind: 'grow-dropped', partition: replica.partition, epoch, why });
@@ -389,7 +390,7 @@ export function tickGrow(replica: Replica, host: Host): void {
   // A learner that waits for its turn is not slow.
   if (grow.isWaiting) grow.progressAt = host.now;
   const stalledMs = STALLED_LEASES * host.leaseMs + grow.partMs + entryMsOf(replica, grow, host);
-  // Nor is one that waits for the check of the table here.
+  // Waiting for the check of the owner's table does not count against the learner either.
   const progressAt = grow.stage === 'catching-up' ? later(grow.progressAt, grow.checkedAt) : grow.progressAt;
   const silence = { end: after(progressAt, stalledMs), other: host.self.slave };
   const isStalled = host.now > silenceEndOf(replica, grow, silence, host);
@@ -400,13 +401,13 @@ export function tickGrow(replica: Replica, host: Host): void {
 
 interface Silence {
   readonly end: Instant;
-  /** It is also put off while this slave is busy. */
+  /** `end` is also postponed while the slave named here is busy. */
   readonly other: SlaveId;
 }
 
 /** A learner is waited for while it is busy (B2), or withholds its acknowledgement (`flow-control.ts`). */
 function silenceEndOf({ log }: Replica, grow: Grow, { end, other }: Silence, host: Host): Instant {
-  // One that is fed from the backlog holds nothing in memory.
+  // Stop waiting for a learner that pins a long log in memory. A learner that is fed from the backlog pins nothing.
   if (host.isLogLong && grow.learner.acked >= log.base.seq) return end;
   const withheldEnd = extended(end, after(grow.withheldAt, WITHHELD_MS));
   return later(withheldEnd, host.busy.silenceEnd(end, grow.learner.member.slave, other));

@@ -1,6 +1,6 @@
 /**
- * The check of a full sync's source (K5). A record that damage has hidden is in no part of the copy, and the learner would make a
- * sum of its own that matches. So the owner scrubs its table once more behind the last part, and adopts the learner only then.
+ * Checks the source of a full sync (K5). A record that damage has hidden is missing from the copy, and the learner's
+ * own sum would still match. So the owner scrubs its table again after the last part, and adopts the learner only then.
  *
  * What was hidden stays missing from the table's count, also if it is written again. The pass has no rests, since a replica is
  * missing meanwhile. Its first slice is read at once, so a small table takes no longer.
@@ -10,7 +10,7 @@ import { growOf, type Host, type Replica } from '../replication/replica.ts';
 import type { Grow } from '../replication/role.ts';
 import { TableScrub } from '../tables/table-scrub.ts';
 
-/** While a checkpoint waits for the check, a slice is so many times as large as usual. */
+/** The factor by which slices grow while a checkpoint waits for the check. */
 const CATCH_UP_FACTOR = 4;
 
 /**
@@ -20,7 +20,7 @@ const CATCH_UP_FACTOR = 4;
 export const isCheckBehind = (replica: Replica, { checked }: Host): boolean =>
   checked.has(replica) && replica.table.scrub?.isBehind === true;
 
-/** Whether nothing speaks against what the learner was sent. */
+/** Whether the source has passed its check, or needs none. */
 export const isSourceSound = ({ check }: Grow): boolean => check === undefined || check.isDone;
 
 /** To be called whenever the last part was read. */

@@ -13,18 +13,21 @@ const WINDOW_MS = 10_000;
 const GAINING_SHARE = 0.75;
 const WRITERS_SHARE = 0.5;
 
-/** So few bytes in a window are no load: such a learner is stalled, and slower writers would not help it. */
+/**
+ * No throttling begins below this many written bytes per window: the learner is then stalled, and slower writers would
+ * not help.
+ */
 const LOAD_BYTES_MIN = 1 << 20;
 
 const HOLD_MS_MAX = 300;
-/** After a hold that has run out, writes go on for so long. */
+/** How long writes run freely after a hold has timed out. */
 const RELIEF_MS = 20;
 
 const DEBT_BYTES_MAX = 16 << 20;
 
 export class Throttle {
   #window: { readonly since: Instant; written: number; taken: number } | undefined;
-  /** How many bytes may be written; undefined while it only watches. */
+  /** The number of bytes that may be written, or undefined before throttling begins. */
   #credit: number | undefined;
   #heldSince: Instant | undefined;
   #reliefUntil = LONG_AGO;
@@ -33,7 +36,7 @@ export class Throttle {
     return this.#heldSince !== undefined;
   }
 
-  /** An entry that the learner is too far behind to be sent. */
+  /** Counts a new entry that was not sent because the learner is too far behind. */
   noteWritten(bytes: number, now: Instant): void {
     if (this.#credit === undefined) return this.#watch(bytes, now);
     this.#credit = Math.max(-DEBT_BYTES_MAX, this.#credit - bytes);
@@ -53,7 +56,7 @@ export class Throttle {
     if (this.#credit !== undefined) this.#credit += WRITERS_SHARE * bytes;
   }
 
-  /** Returns whether it has ended a hold. */
+  /** Ends the hold if the debt is paid or the hold has timed out. Returns whether it ended. */
   release(now: Instant): boolean {
     if (this.#heldSince === undefined) return false;
     const isPaid = (this.#credit ?? 0) >= 0;

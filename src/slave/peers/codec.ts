@@ -82,7 +82,7 @@ const append: Codec<Of<'append'>> = {
 
 type ListOf<Item> = PeerMessage & { readonly items: readonly Item[] };
 
-/** For a message that is nothing but a list. */
+/** The codec for a message that is only a list. */
 const listCodec = <Item, Message extends ListOf<Item>>(
   type: number,
   layout: Layout<Item>,
@@ -96,7 +96,10 @@ const listCodec = <Item, Message extends ListOf<Item>>(
 
 type TimedListOf<Item> = ListOf<Item> & ({ readonly sentAt: number } | { readonly echo: number });
 
-/** For a list with the time at which its question was sent, by the asker's clock. The answer repeats that time. */
+/**
+ * The codec for a list with the time at which the request was sent, by the requester's clock. The answer echoes that
+ * time.
+ */
 const timedCodec = <Item, Message extends TimedListOf<Item>>(
   type: number,
   layout: Layout<Item>,
@@ -334,7 +337,7 @@ export function encodePeer(message: PeerMessage): readonly Buffer[] {
   return codec.encode(message);
 }
 
-/** Undefined: an offence. The frame is damaged, or no slave sends such a frame. */
+/** Returns undefined for a protocol violation: the frame is damaged, or no slave would send it. */
 export function decodePeer(frame: Buffer): PeerMessage | undefined {
   const opened = open(frame);
   if (opened === undefined) return undefined;

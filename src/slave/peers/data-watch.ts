@@ -13,7 +13,7 @@ export const GRACE_MS = 2_000;
 /** A peer that reads less than this (16 MiB a second) cannot hold replicas of large values. */
 export const BYTES_PER_MS_MIN = 16 * 1_024;
 
-/** The length of a question, which is not data. The last one is among the bytes that were sent since it was asked. */
+/** The size of a question. `sentBytes` includes the previous question, which must not count as data. */
 const QUESTION_BYTES = 19;
 
 export class DataWatch {

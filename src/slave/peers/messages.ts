@@ -80,11 +80,11 @@ export interface VoteItem extends VoteRequestItem {
 
 /** A member asks another one to support it as the next owner (R1). */
 export interface CandidacyItem extends EpochItem {
-  /** It only asks whether it would be supported (R4). */
+  /** A pre-vote: the candidate only asks whether it would be supported (R4). */
   readonly isTrial: boolean;
   /** The epoch whose owner has closed for good (R10); 0: none. */
   readonly released: Epoch;
-  /** How far its log goes. */
+  /** The end of the candidate's log. */
   readonly end: Position;
 }
 
@@ -112,7 +112,7 @@ export interface PositionItem extends EpochItem {
   readonly committed: number;
 }
 
-/** The most turns that a position names. */
+/** The maximum length of `PositionItem.turns`. */
 export const TURNS_MAX = 8;
 
 export interface CatchUpItem extends EpochItem {
@@ -120,7 +120,9 @@ export interface CatchUpItem extends EpochItem {
   readonly round: number;
   readonly sentAt: number;
   readonly entries: readonly Entry[];
-  /** Where the log ends. What the receiver has beyond that was never committed. Undefined: more is coming. */
+  /**
+   * Where the log ends, or undefined if more entries follow. What the receiver has beyond the end was never committed.
+   */
   readonly end: Position | undefined;
 }
 
@@ -139,7 +141,7 @@ export interface CopyPart extends EpochItem {
   readonly records: readonly Effect[];
   /** The gateways' dedup entries at that point (`log/dedup-table.ts`). */
   readonly dedupEntries: Buffer;
-  /** The partition's clock when they were read. */
+  /** The partition's clock when the records were read. */
   readonly stamp: Stamp;
   readonly isLast: boolean;
 }
@@ -159,11 +161,13 @@ export type PeerMessage =
   | {
       readonly kind: 'renew';
       readonly sentAt: number;
-      /** The items are what has changed since that renewal. -1: they are all there is. */
+      /**
+       * The `sentAt` of an earlier renewal; `items` has the changes since then. With -1, `items` is the complete list.
+       */
       readonly after: number;
       readonly items: readonly RenewItem[];
     }
-  /** All that was asked for is given, except these. */
+  /** Grants all requested leases except those in `items`. */
   | { readonly kind: 'renewed'; readonly echo: number; readonly items: readonly EpochItem[] }
   | { readonly kind: 'commit'; readonly items: readonly CommitItem[] }
   | { readonly kind: 'query'; readonly sentAt: number; readonly items: readonly EpochItem[] }
@@ -198,6 +202,6 @@ export type PeerMessage =
     } & EpochItem)
   | { readonly kind: 'copy-part'; readonly part: CopyPart };
 
-/** Whether it is only about leases. Such messages go beside the data (W7). */
+/** Whether a message concerns only leases. Such messages bypass the data on a second connection (W7). */
 export const isAboutLeases = ({ kind }: PeerMessage): boolean =>
   kind === 'renew' || kind === 'renewed' || kind === 'ping' || kind === 'pong';

@@ -24,7 +24,7 @@ export function encodeReceipt({ kind, number }: Receipt): Buffer {
 
 export const isReceipt = (frame: Buffer): boolean => frame[0] === TYPES.check || frame[0] === TYPES.checked;
 
-/** Undefined: an offence. */
+/** Returns undefined for an invalid frame. */
 export function decodeReceipt(frame: Buffer): Receipt | undefined {
   const opened = open(frame);
   if (opened === undefined || !isReceipt(frame) || opened.tail.length > 0) return undefined;

@@ -1,16 +1,16 @@
 /**
  * What a slave knows of slaves that are busy with one long piece of work, itself included. It waits for them (B2).
  *
- * A request may wait behind any other on a gateway's link. So its time limit does not ask which slave is busy.
+ * A request may wait behind any other on a gateway's link, so its deadline is extended no matter which slave is busy.
  */
 import { extended } from '../../common/busy.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
 
 export class BusySlaves {
-  /** When any was last busy. */
+  /** When any slave was last busy. */
   at = LONG_AGO;
-  /** How long a notice holds. Those of a slave that stays busy follow each other sooner. */
+  /** How long a busy notice is valid. A slave that stays busy sends notices more often than this. */
   failureTimeoutMs = 0;
   readonly #each = new Map<SlaveId, Instant>();
 
@@ -24,17 +24,17 @@ export class BusySlaves {
     this.at = later(this.at, at);
   }
 
-  /** It is dead, or has left. */
+  /** Forgets a slave that has died or left. */
   forget(slave: SlaveId): void {
     this.#each.delete(slave);
   }
 
-  /** When a request that began to wait at `since` has waited for so long. */
+  /** The deadline of a request that may wait `waitMs` from `since`, extended while any slave is busy. */
   deadlineOf(since: Instant, waitMs: number): Instant {
     return extended(after(since, waitMs), after(this.at, waitMs));
   }
 
-  /** A time at which the silence between these two would prove something, put off while either of them is busy. */
+  /** Postpones `end`, the timeout for silence between two slaves, while either of them is busy. */
   silenceEnd(end: Instant, one: SlaveId, other: SlaveId): Instant {
     const at = later(this.#each.get(one) ?? LONG_AGO, this.#each.get(other) ?? LONG_AGO);
     return extended(end, after(at, this.failureTimeoutMs));

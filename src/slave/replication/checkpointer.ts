@@ -25,7 +25,7 @@ export const CHECKPOINT_BYTES = 32 << 20;
 /** Begins to write everything that the table holds in memory. To be called only if `mayCheckpoint`. */
 function startCheckpoint(replica: Replica, host: Host, then: Continuation = () => undefined): void {
   forgetAnswers(replica, host);
-  // After it, no start needs the tables that were flushed before.
+  // Once this checkpoint is stored, recovery no longer needs the tables that were flushed before it.
   const leftovers = [...replica.table.leftovers];
   const stored: Continuation = (later) => {
     clearLeftovers(replica, leftovers, later);
@@ -40,7 +40,7 @@ function advanceCheckpoints(host: Host): void {
   let keys = host.limits.checkpointKeys;
   for (let begun = host.checkpoints.at(0); begun !== undefined && keys > 0; begun = host.checkpoints.at(0)) {
     const { replica, checkpoint } = begun;
-    // Nothing more may be stored of a table that was wiped. One that was flushed is needed until the next is stored.
+    // Drop the checkpoint of a wiped table. A flushed table is still needed until its successor is stored.
     const isWanted = replica.table.incarnation === checkpoint.table.incarnation;
     if (isWanted && host.damage === undefined) keys = checkpoint.advance(keys);
     if (checkpoint.damage !== undefined) noteDamage(host, checkpoint.table, checkpoint.damage.message);
@@ -70,7 +70,7 @@ function commit({ replica, checkpoint, then }: BegunCheckpoint, host: Host): voi
   host.out.writeTables(checkpoint.changes, (later) => {
     const { bytes } = checkpoint.table.memtables;
     checkpoint.finish();
-    // Commits of the log may wait for this, and nothing need wake a tick before they go on.
+    // Update the figures now: log commits may be stalled on them, and no tick may come to refresh them.
     later.heldBytes = Math.max(0, later.heldBytes - (bytes - checkpoint.table.memtables.bytes));
     later.waitingKeys = Math.max(0, later.waitingKeys - checkpoint.table.memtables.size);
     then(later);
@@ -99,8 +99,8 @@ export const mayCheckpoint = (replica: Replica): boolean =>
   replica.table.checkpointing === undefined && !replica.table.hasLeftovers && isLogged(replica);
 
 /**
- * Whether commits of the log may wait for checkpoints: not if these wait for the log. After damage there are none, and votes must still
- * be stored: the slave refuses entries instead (K2).
+ * Whether log commits may stall for checkpoints, which is not so if checkpoints wait for the log. A damaged slave makes
+ * no checkpoints but must still store votes, so it refuses entries instead (K2).
  */
 export const canCheckpointsRelieve = (replicas: readonly Replica[], host: Host): boolean =>
   host.damage === undefined && replicas.every(isLogged);
@@ -115,12 +115,15 @@ export function checkpointSome(replicas: readonly Replica[], host: Host): void {
   advanceCheckpoints(host);
 }
 
-/** Of so many partitions, each has a checkpoint for comparison once in a scrub interval. More take turns, since each costs a transaction. */
+/**
+ * Up to this many partitions each get a comparison checkpoint per scrub interval. More take turns, since each costs a
+ * transaction.
+ */
 const COMPARED_PARTITIONS = 32;
 
 /**
- * To be called behind each entry that is applied. `before`: the table's stamp until then. The first entry of each period is followed
- * by a checkpoint, if that may be. Stamps are in the entries, so all members choose the same one (K7).
+ * Call after applying each entry, with the table's previous stamp in `before`. Starts a checkpoint after the first
+ * entry of each period, if allowed. Stamps are part of the entries, so all members choose the same entry (K7).
  */
 export function checkpointForComparison(replica: Replica, before: Stamp, host: Host): void {
   const { table, partition } = replica;

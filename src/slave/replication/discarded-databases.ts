@@ -4,6 +4,6 @@ import type { Replica } from './replica.ts';
 
 export const hasDiscarded = ({ table }: Replica): boolean => (table.databaseMap?.discarded.length ?? 0) > 0;
 
-/** Also while a change of the map is not committed, which may be a FLUSHDB. */
+/** Like `hasDiscarded`, but also true while a change of the database map, perhaps a FLUSHDB, is uncommitted. */
 export const mayHaveDiscarded = (replica: Replica): boolean =>
   hasDiscarded(replica) || replica.prepared.has(DATABASE_MAP_KEY);

@@ -42,7 +42,8 @@ import type { Learning } from './role.ts';
 const CATCH_UP_WAIT_LEASES = 4;
 
 /**
- * Its source, or an owner that looks for the best log, tells this follower the configuration and asks where its log ends.
+ * Handles a probe from this follower's source, or from an owner that seeks the best log. The probe gives the
+ * configuration, and asks where the log ends.
  */
 export function onProbe(replica: Replica, { from, sentAt }: Sent, item: ProbeItem, host: Host): void {
   const { configuration, stamp } = item;
@@ -135,8 +136,8 @@ interface Durable {
 }
 
 function ackDurable(replica: Replica, to: SlaveId, { seq, epoch, echo }: Durable, host: Host): void {
-  // It was fenced or got a new configuration in the meantime. What is durable counts for the fence's answer, not for
-  // the old owner.
+  // If the replica was fenced or reconfigured in the meantime, the durable entries count for the fence's answer, not
+  // for the old owner.
   if (replica.fence !== epoch || isFenced(replica) || !isInSync(replica)) return;
   replica.durable = Math.max(replica.durable, seq);
   host.protocol.onStored(replica, { from: to, sentAt: echo }, host);
@@ -165,7 +166,7 @@ export function onAppend(
   for (const item of message.items) {
     const replica = find(item);
     if (replica === undefined) continue;
-    // It reports no gap for lack of room, or the source would send everything again at once.
+    // Lack of room is not reported as a gap, or the source would resend everything at once.
     if (!isForUs(replica, from, item, host) || isOutOfRoom(replica, host)) continue;
     if (!appendItem(replica, item, host)) {
       const { partition, epoch } = item;
@@ -178,8 +179,8 @@ export function onAppend(
   if (taken.length === 0) return;
   whenDurable(host, () => {
     for (const { replica, item, learning } of taken) {
-      // It may have begun to learn anew in the meantime, from the same owner and under the same epoch. Then what it had
-      // is gone.
+      // The copy may have restarted in the meantime, even from the same owner and under the same epoch. Then these
+      // entries are gone.
       if (learningOf(replica) !== learning) continue;
       const durable = { seq: item.entry.seq, epoch: item.epoch, echo: message.sentAt };
       if (replica.role.kind === 'learner')

@@ -47,15 +47,15 @@ export interface HardState {
   readonly configuration: Configuration;
   /** The grow for which the partition is copied here; 0: none. Only the owner knows whether the copy is complete. */
   readonly learns: Epoch;
-  /** That is a partial resync. */
+  /** Whether the copy for `learns` is a partial resync. */
   readonly isOnward?: true;
   /** How often the partition was wiped here. What the tables' store holds of an earlier incarnation is void. */
   readonly incarnation: number;
-  /** How far a log that was wiped here had come (R5). Undefined: none was. */
+  /** The furthest position of any log that was wiped here (R5). */
   readonly floor?: Position;
-  /** The members before, if this owner has not opened with the new ones yet (R13). */
+  /** The previous members, if this owner has not yet opened with the new ones (R13). */
   readonly replaced?: readonly Member[];
-  /** The configuration of which it was last a member, while it keeps what it had then (N6). */
+  /** The last configuration that this slave was a member of, while it keeps the data from then (N6). */
   readonly former?: Configuration;
 }
 
@@ -101,7 +101,7 @@ function standStill(replica: Replica, host: Host): void {
   const { waiting } = replica.reads;
   for (let read = waiting.shift(); read !== undefined; read = waiting.shift())
     host.out.answer(read.ticket, TRYAGAIN);
-  // Another slave may serve their gateways before this one is the owner again (W14).
+  // Release blocked clients: another slave may serve their gateways before this one is the owner again (W14).
   for (const waiter of waitersOf(replica)?.all ?? []) {
     waiter.blocked?.among.remove(waiter);
     host.out.answer(waiter.ticket, TRYAGAIN);
@@ -132,7 +132,7 @@ export function adopt(replica: Replica, configuration: Configuration, host: Host
   replica.role = isOwnerIn(configuration, host) ? newOwner(isStillOwner ? role : undefined) : newFollower();
   meetPeers(replica, host);
   dropHeld(replica);
-  // Its owner may not have been heard yet.
+  // Give the new owner time to be heard before standing for election.
   replica.standing.quietUntil = after(host.now, host.leaseMs);
   persist(replica, host);
 }

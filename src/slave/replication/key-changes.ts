@@ -18,13 +18,13 @@ import { type Position, samePosition } from '../log/position.ts';
 interface Drafted {
   readonly at: Position;
   readonly changes: KeyChange[];
-  /** Whether these include what the entry changes. It may have been proposed while nobody listened. */
+  /** Whether `changes` covers the entry's effects. The entry may have been proposed while nobody listened. */
   isWhole: boolean;
 }
 
 const NOTHING: readonly string[] = [];
 
-/** Of which partitions anybody wants to hear. */
+/** The partitions whose changes have listeners. */
 export type WantedNews = 'none' | 'owned' | 'all';
 
 export interface NewsOrder {
@@ -47,7 +47,10 @@ export class News {
     this.#draft(partition, at, changes).isWhole = true;
   }
 
-  /** The same for a command that has left no effect. It has seen the entry at this position; undefined: only what is committed. */
+  /**
+   * Like `proposal`, for a command without effects. `at` is the last entry that it saw, or undefined if it saw only
+   * committed data.
+   */
   note(partition: Partition, at: Position | undefined, changes: readonly KeyChange[]): void {
     if (at === undefined) addAll(this.#told, changes);
     else if (changes.length > 0) this.#draft(partition, at, changes);
@@ -92,7 +95,7 @@ export class News {
   }
 }
 
-/** Goes on with what has been noted so far. */
+/** The `News` for an order. Reuses `before`, so that the changes noted so far are kept. */
 export function newsFor({ wanted, events = '' }: NewsOrder, before: News | undefined): News | undefined {
   if (wanted === 'none') return undefined;
   const news = before ?? new News();

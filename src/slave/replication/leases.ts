@@ -39,7 +39,7 @@ export function give(replica: Replica, to: SlaveId, host: Host): boolean {
   return true;
 }
 
-/** In an acknowledgement that is no lease. */
+/** The `echo` of an acknowledgement that grants no lease. */
 export const NO_ECHO = -1;
 
 /** Gives the next lease to a member that is in sync with this one. */
@@ -47,8 +47,9 @@ export const giveAgain = (replica: Replica, to: SlaveId, host: Host): boolean =>
   !isToBeReplaced(replica, to, host) && give(replica, to, host);
 
 /**
- * Where members elect their owner, one with a sick network or a hanging disk may never hear, or do, what is requested. To one that
- * was declared dead, no gateway sends commands. So a sound majority lets its leases run out (U4).
+ * Whether a healthy majority should let an elected owner's leases expire (U4). An owner with a sick network or a hung
+ * disk may never hear or obey a request to step down, and an owner that was declared dead gets no commands from
+ * gateways.
  */
 function isToBeReplaced({ configuration: { members } }: Replica, slave: SlaveId, host: Host): boolean {
   const { unwell, dead, protocol } = host;
@@ -105,7 +106,7 @@ export function noteAsked(peer: SlaveId, { unanswered, now }: Host): void {
   else before.count += 1;
 }
 
-/** Asks the other members for leases on these partitions, now. All of them are renewed by `renewal.ts`. */
+/** Asks the other members for leases on these partitions at once. Periodic renewal is in `renewal.ts`. */
 export function ping(replicas: Iterable<Replica>, host: Host): void {
   for (const [slave, items] of itemsByPeer(replicas, host)) {
     noteAsked(slave, host);
@@ -127,8 +128,8 @@ function itemsByPeer(replicas: Iterable<Replica>, host: Host): ReadonlyMap<Slave
 }
 
 /**
- * Whether it asks the other members for leases. One that was the owner before it restarted does nothing. Where members
- * elect their owner, a lease would bind its giver to it all the same.
+ * Whether a replica asks the other members for leases. With elections, a restarted former owner must not: it serves
+ * nothing, yet a lease would keep its giver from electing another owner.
  */
 export function needsLeases(replica: Replica, { protocol }: Host): boolean {
   const { role } = replica;

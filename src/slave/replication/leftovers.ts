@@ -6,7 +6,7 @@ import { clearingJob, deletionsOf, type Slice } from '../tables/clearing.ts';
 import type { Leftovers } from '../tables/tables.ts';
 import type { Continuation, Host, Replica } from './replica.ts';
 
-/** To be called when no start would need these any more. Otherwise a crash could bring back a table with a part of its data missing. */
+/** Call only when recovery no longer needs these tables. Otherwise a crash could bring back a partly deleted table. */
 export function clearLeftovers(replica: Replica, leftovers: readonly Leftovers[], host: Host): void {
   for (const one of leftovers) {
     if (one.isObsolete) continue;
@@ -16,7 +16,7 @@ export function clearLeftovers(replica: Replica, leftovers: readonly Leftovers[]
   }
 }
 
-/** For monitoring. A table counts as one at least. */
+/** The number of records still to delete, for monitoring. Each table counts as at least one. */
 export const leftoverRecordsOf = (replicas: readonly (Replica | undefined)[]): number =>
   replicas
     .flatMap((replica) => replica?.table.leftovers ?? [])
@@ -24,7 +24,8 @@ export const leftoverRecordsOf = (replicas: readonly (Replica | undefined)[]): n
 
 function clearNext(host: Host): void {
   const { obsolete, tables, out, limits } = host;
-  // Checkpoints wait for one that is in the place of its partition's table. Else the smallest goes first, so that its id is free.
+  // First clear a table whose id the partition already reuses, since checkpoints wait for it. Otherwise take the
+  // smallest, to free an id soon.
   obsolete.sort((a, b) => a.leftovers.records - b.leftovers.records);
   const next = obsolete.find(({ replica, leftovers }) => replica.table.id === leftovers.id) ?? obsolete[0];
   if (next === undefined || host.damage !== undefined) return;

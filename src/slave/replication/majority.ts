@@ -2,7 +2,7 @@
 
 export const majorityOf = (members: number): number => Math.floor(members / 2) + 1;
 
-/** The `place`-th highest of these values; the first is 1. So many of them are at least as high. */
+/** The `place`-th highest value, counting from 1. At least `place` values reach it. */
 export function nthHighest(values: readonly number[], place: number): number {
   return [...values].sort((a, b) => b - a)[place - 1] ?? -Infinity;
 }

@@ -7,7 +7,7 @@ import type { PositionItem } from '../peers/messages.ts';
 interface Flow {
   sentBytes: number;
   arrivedBytes: number;
-  /** When the member acknowledges this entry, so many bytes have arrived. */
+  /** Once the member acknowledges entry `seq`, a total of `bytes` has arrived. */
   mark: { readonly seq: number; readonly bytes: number } | undefined;
 }
 
@@ -20,15 +20,15 @@ export interface Progress {
   readonly flow: Flow;
   /** Entries are sent only while streaming. Before that the member is asked where its log ends (W3). */
   state: 'probing' | 'streaming';
-  /** When it was last probed, or got something to acknowledge after a pause. */
+  /** When the member was last probed, or got something to acknowledge after a pause. */
   probedAt: Instant;
   /** The last probe: when it was sent, and how much the member had acknowledged by then. */
   probe: { readonly sentAt: Instant; readonly acked: number };
   position: Pick<PositionItem, 'end' | 'turns' | 'committed' | 'round'> | undefined;
   heardAt: Instant;
-  /** Until when its lease to us holds (P1), by our clock and less the drift. */
+  /** When the member's lease to us expires (P1), by our clock and minus the drift. */
   heldUntil: Instant;
-  /** When the newest question was sent that it has answered with a lease, even if that lease has run out. */
+  /** The send time of the newest request that the member answered with a lease, even if that lease has expired. */
   confirmedAt: Instant;
 }
 

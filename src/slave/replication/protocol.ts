@@ -38,11 +38,11 @@ export interface Sent {
 }
 
 export interface Protocol<Replica, Progress, Host> {
-  /** The member from which this slave takes its log. Undefined: it is the owner, and takes it from nobody. */
+  /** The member from which `slave` takes its log, or undefined if `slave` is the owner. */
   sourceOf(configuration: Configuration, slave: SlaveId): SlaveId | undefined;
   /** The members that take their log from this replica. */
   sinksOf(replica: Replica, host: Host): Iterable<Progress>;
-  /** Up to where the log may be sent to them. */
+  /** The last entry that may be sent to the sinks. */
   sendableOf(replica: Replica): number;
   /** The owner has appended an entry to its log. It is on its way to the disk. */
   onProposed(replica: Replica, item: AppendItem, host: Host): void;
@@ -61,7 +61,7 @@ export interface Protocol<Replica, Progress, Host> {
   readonly strongReads?: StrongReads<Replica, Host>;
   /** Defined if all members vote on writes before these are evaluated. */
   readonly voting?: Voting<Replica, Host>;
-  /** How many of so many members must hold a write. Left out: all. */
+  /** The number of members that must hold a write. The default is all of them. */
   quorumOf?(members: number): number;
   /** Defined if the members elect their owner. Otherwise the coordination server appoints it. */
   readonly elections?: Elections<Replica, Host>;
@@ -96,8 +96,8 @@ export interface Elections<Replica, Host> {
 /** How the owner asks the members whether writes may be done. */
 export interface Voting<Replica, Host> {
   /**
-   * What the members say to a write that came at `since`. Undefined: they are being asked, and the replica's requests
-   * are released when all have answered.
+   * The members' vote on a write that arrived at `since`. Returns undefined while the vote is pending; the replica's
+   * requests are released once all members have answered.
    */
   outcomeFor(replica: Replica, since: Instant, host: Host): Ballot | undefined;
   /** Whether a vote is not complete, or is void because the members have changed. */
@@ -109,9 +109,11 @@ export interface Voting<Replica, Host> {
 
 /** How a member that answers strong reads learns what is committed when other members may know more. */
 export interface StrongReads<Replica, Host> {
-  /** Whether nobody can have seen newer versions of these keys than those committed here. No keys: of any key. */
+  /**
+   * Whether nobody can have seen newer versions of these keys than those committed here. An empty list means all keys.
+   */
   isCurrent(replica: Replica, keys: readonly Key[], host: Host): boolean;
-  /** Takes a read for which that is not so, and answers it when it is known what is committed. */
+  /** Queues a read for which `isCurrent` is false, and answers it once the commit position is known. */
   ask(replica: Replica, asked: Asked<Host>, host: Host): void;
   /** Another member asks how far the log is committed. */
   onQuery(replica: Replica, query: Sent, item: EpochItem, host: Host): void;
@@ -125,6 +127,8 @@ export interface Asked<Host> {
   /** When the log is committed up to here, so is everything that this read may have to show. */
   readonly seq: number;
   readonly at: Instant;
-  /** The reply, from what is committed now. `later`: that is not enough, but what is committed up to `seq` will be. */
+  /**
+   * Builds the reply from committed data. Returns `later` if the read must wait until the log is committed up to `seq`.
+   */
   readonly read: (host: Host) => Reply | 'later';
 }

@@ -47,7 +47,7 @@ export function recover(state: State, store: OrderedStore): void {
   recallCommitted(state, store);
 }
 
-/** Only members are marked. One that has left since then has cut off its log. */
+/** Applies the commit mark to members only. A replica that has left since the mark has truncated its log. */
 function recallCommitted({ replicas, host }: State, store: OrderedStore): void {
   for (const [partition, position] of readCommitMark(store)) {
     const replica = replicas[partition];
@@ -117,7 +117,7 @@ function recallItem(state: State, item: LogItem, unbegun: ReadonlySet<Replica>):
     throw new BrokenStore(
       `the write-ahead log has entries of partition ${index}, which this store never joined`,
     );
-  // Its log continues a snapshot of which nothing has arrived.
+  // Skip a learner whose log continues a snapshot of which nothing has arrived.
   if (unbegun.has(replica)) return;
   if (item.kind === 'entry') recallEntry(replica, item.entry);
   else replica.log.reset({ epoch: item.epoch, seq: item.seq });

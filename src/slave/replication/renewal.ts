@@ -19,10 +19,10 @@ import { hearStamp, type Host, isOpen, type Replica, stampNow } from './replica.
 
 const NONE = epoch(0);
 
-/** After so many renewals without an answer, the peer may have lost the roll: it is sent again, all of it. */
+/** After this many unanswered renewals, the peer may have lost the roll, so all of it is sent again. */
 const UNANSWERED_MAX = 3;
 
-/** Times are doubles, and those since 1970 are exact to less than this. */
+/** A bound on the rounding error of times since 1970, which are doubles. */
 const ROUNDING_MS = 0.001;
 
 /** A new link has two empty rolls. */
@@ -122,7 +122,10 @@ export function onRenew(find: Find, from: SlaveId, renew: Renew, host: Host): vo
   host.out.send(from, { kind: 'renewed', echo: sentAt, items: except });
 }
 
-/** What the peer wants now. Undefined: a newer renewal has overtaken this one, or it builds on what we never heard. */
+/**
+ * Updates and returns the peer's roll. Returns undefined if the renewal is outdated, or builds on one that never
+ * arrived.
+ */
 function hear(theirs: Rolls['theirs'], from: SlaveId, { sentAt, after, items }: Renew): Heard | undefined {
   const before = theirs.get(from);
   if (before === undefined ? after > NEVER : sentAt <= before.sentAt) return undefined;

@@ -27,33 +27,35 @@ import type { TableScrub } from '../tables/table-scrub.ts';
 
 export type Role = Absent | Learner | Follower | Owner;
 
-/** Not a member. It may still hold what it had as one, so that it lacks only the changes if it returns. */
+/** Not a member. A former member may still hold its data, so that it needs only the changes if it returns. */
 export interface Absent {
   readonly kind: 'absent';
   /** When it stopped being a member. */
   readonly retiredAt: Instant;
 }
 
-/** The partition is being copied to it, and it will be a member. */
+/** A replica that is receiving a copy of the partition, and will become a member. */
 export interface Learner {
   readonly kind: 'learner';
   /** The grow for which the data was copied. */
   readonly learns: Epoch;
-  /** It began from what it held before, so its data is whole at every entry. */
+  /** Whether this is a partial resync from the learner's old data, which is then complete at every entry. */
   readonly isOnward: boolean;
-  /** Undefined after a fence or a restart: it takes nothing more, and keeps what it has. */
+  /**
+   * The copy in progress. Undefined after a fence or a restart: the learner takes nothing more, and keeps what it has.
+   */
   readonly learning: Learning | undefined;
 }
 
 export interface Follower {
   readonly kind: 'follower';
-  /** Its source has told it where the log ends. Before that it takes no entries and answers no reads. */
+  /** Whether the source has said where the log ends. Until then the follower takes no entries and answers no reads. */
   isInSync: boolean;
-  /** How many positions it has sent. Each has its own number, even if a probe came twice. */
+  /** The number of `position` messages sent. Each has its own round number, even if a probe came twice. */
   rounds: number;
-  /** The position that its source has not answered yet. */
+  /** The round of the `position` that the source has not answered yet. */
   catchUpRound: number | undefined;
-  /** Since when it has waited for that answer, or for its next part. */
+  /** Since when the follower has waited for the answer to `catchUpRound`, or for its next part. */
   waitingSince: Instant;
   /** Where the log ended when it was last brought in sync. Other members may know that more of it is committed. */
   caughtUpTo: number;
@@ -74,20 +76,21 @@ export interface Owner {
   fetchingFrom: SlaveId | undefined;
   grow: Grow | undefined;
   /**
-   * It will be handed over under this number (F7). It takes no new writes, and is fenced when the open ones are done.
+   * A pending handover under the epoch `number` (F7). The owner takes no new writes, and is fenced when those in flight
+   * are done.
    */
   quiesce: { readonly number: Epoch; readonly until: Instant } | undefined;
   /** The member to which it hands the partition over as soon as nothing is under way (`raft/members.ts`). */
   heir: { readonly slave: SlaveId; readonly until: Instant } | undefined;
-  /** How it began the epoch for which it was last elected (N6). */
+  /** How this owner began the epoch for which it was last elected (N6). */
   elected?: { readonly epoch: Epoch; readonly opening: Opening };
   /** Requests wait until less of the log is on its way to the followers. */
   isCongested: boolean;
-  /** What gateways' writes were answered since it opened and before, including what is not committed yet (E2). */
+  /** The answers to gateways' writes, including those of earlier owners and those not committed yet (E2). */
   dedupTable: DedupTable;
   /** The latest vote of the members on writes (`two-phase/voting.ts`). */
   ballot: Ballot | undefined;
-  /** Undefined until it first opens. */
+  /** Key usage statistics. Undefined until the partition first opens. */
   uses: KeyUses | undefined;
   clearing?: Clearing | undefined;
   /** Undefined until a client watches a key, and again when the log has changed other than by its own writes (W12). */
@@ -101,7 +104,7 @@ export interface Owner {
 /** A pass over the keys of a discarded database (`slave/discarded.ts`). */
 export interface Clearing {
   readonly database: number;
-  /** The place in the store where it goes on. */
+  /** The store key at which the pass continues. */
   after: Buffer | undefined;
   hasFound: boolean;
   readonly cold: ColdRanges;
@@ -112,7 +115,7 @@ export interface Ballot {
   readonly number: number;
   /** When the members were first asked. The vote is on the writes that had come by then. */
   readonly askedAt: Instant;
-  /** When those that have not voted were last asked. */
+  /** When the members that have not voted were last asked. */
   remindedAt: Instant;
   readonly votes: Map<SlaveId, Vote>;
 }
@@ -139,13 +142,13 @@ export interface Grow {
   from: Buffer | undefined;
   next: Buffer | undefined;
   isLastPart: boolean;
-  /** The pass over the owner's table that began behind the last part. Undefined: none is needed, or not yet. */
+  /** The scrub of the owner's table that began after the last part. Undefined before that, or if none is needed. */
   check: TableScrub | undefined;
-  /** When it last came further. */
+  /** When `check` last made progress. */
   checkedAt: Instant;
-  /** How much longer than usual that part may take, because it is large. */
+  /** The extra time that the current part may take because of its size. */
   partMs: number;
-  /** Its next part waits for its turn. */
+  /** Whether the next part is waiting for its turn (`migration/pace.ts`). */
   isWaiting: boolean;
   askedAt: Instant;
   /** When the log began to be sent. Acknowledgements of anything earlier belong to another attempt. */
@@ -166,13 +169,16 @@ export interface Learning {
   readonly grow: Epoch;
   readonly base: Epoch;
   readonly owner: Member;
-  /** It continues from what it held before, rather than from nothing. */
+  /** Whether the learner continues from its old data (a partial resync) rather than from nothing. */
   readonly isOnward: boolean;
   readonly begin: Position;
-  /** The next part to take in. `saved`: everything before this part is durable; -1: not even what was here before. */
+  /**
+   * `next` is the next part to receive. All parts before `saved` are durable; -1 means that even the old data is not
+   * yet.
+   */
   next: number;
   saved: number;
-  /** The echo of the acknowledgement that it owes the owner (`migration/flow-control.ts`). */
+  /** The echo of the acknowledgement that the learner is withholding (`migration/flow-control.ts`). */
   withheldEcho?: number | undefined;
 }
 

@@ -9,17 +9,17 @@ import type { RenewItem } from '../peers/messages.ts';
 /** What the asker wants for a partition. */
 export interface WantedLease {
   readonly partition: Partition;
-  /** 0: nothing any more. */
+  /** 0 if the lease is no longer wanted. */
   epoch: Epoch;
   lead: number;
   changedAt: Instant;
-  /** The last renewal for which it was still true. */
+  /** The time of the last renewal at which this lease was still wanted. */
   meantAt: Instant;
 }
 
 /** What we want of a peer. */
 export interface WantedLeases {
-  /** When the newest renewal was sent that the peer has answered. -1: it has none. */
+  /** The send time of the newest renewal that the peer has answered, or -1 if there is none. */
   answeredAt: Instant;
   readonly byPartition: (WantedLease | undefined)[];
 }

@@ -8,10 +8,10 @@ import { TableScrub } from '../tables/table-scrub.ts';
 import type { Table } from '../tables/tables.ts';
 import type { Host, Replica } from './replica.ts';
 
-/** It is sent with each registration. */
+/** Limits the description of the damage, which is sent with each registration. */
 const WHY_LENGTH_MAX = 512;
 
-/** `table` undefined: it is not known which one is damaged, if any. The scrub finds that out. */
+/** `table` is undefined if it is not known which table is damaged, if any. The scrub finds that out. */
 export function noteDamage(host: Host, table: Table | undefined, why: string): void {
   host.damage ??= {
     why: why.slice(0, WHY_LENGTH_MAX),
@@ -41,13 +41,13 @@ export const isSalvaged = ({ damage }: Host): boolean => damage?.isSalvaged === 
 export const isOutOfRoom = ({ log, configuration, role }: Replica, { damage }: Host): boolean =>
   damage?.isFull === true && (role.kind === 'learner' || log.end.epoch === configuration.epoch);
 
-/** For what a read has thrown. Anything but damage is thrown again. */
+/** Notes the damage behind an error that a read has thrown. Other errors are rethrown. */
 export function noteBroken(host: Host, table: Table | undefined, error: unknown): void {
   if (!(error instanceof BrokenStore)) throw error;
   noteDamage(host, table, error.message);
 }
 
-/** Undefined: the work has met damage, and that is noted. */
+/** Runs `work`. If it hits damage, notes that and returns undefined. */
 export function unlessBroken<Result>(
   host: Host,
   table: Table | undefined,

@@ -27,7 +27,7 @@ export interface Traced {
 /** How long writes take, from a few of them. */
 export interface Samples {
   times: WriteTimes;
-  /** Until they were committed. */
+  /** The times from arrival to commit. */
   readonly durations: Histogram;
   /** When the next write is measured. */
   next: Instant;
@@ -76,7 +76,10 @@ export function noteCommitted(traced: Traced[], upTo: number, { now, samples }: 
   traced.splice(0, traced.length, ...left);
 }
 
-/** A majority may have committed it before it was on the owner's disk. Then the disk counts for no longer than that. */
+/**
+ * Adds a write's times. If a majority committed it before the owner's disk had it, the commit time counts as the disk
+ * time.
+ */
 function withTimesOf(times: WriteTimes, { since, marks }: Trace, now: Instant): WriteTimes {
   const until = (what: string): number =>
     Math.max(0, Math.round(1_000 * (marks.find((one) => one.what === what)?.ms ?? now - since)));

@@ -2,7 +2,7 @@
 import { hasLostReplica, isShort, type Host, type Replica, type Waiting } from '../replication/replica.ts';
 import type { State } from '../state.ts';
 
-/** Answers at once if that is so already. */
+/** Queues the answer, or sends it at once if nothing has to be waited for. */
 export function answerWhenCommitted({ host }: State, replica: Replica, waiting: Waiting): void {
   const { ticket, seq, reply, read } = waiting;
   const isHeld = (waiting.isLogged && isShort(replica, host)) || hasLostReplica(waiting, replica, host);

@@ -33,7 +33,7 @@ export interface Access {
 
 export const WRITE: Access = { isRead: false, isReadOnly: false };
 
-/** Why this slave may not answer for the slot as its owner; undefined: it may. `since`: when the request came. */
+/** The error if this slave may not answer for the slot as its owner. `since` is when the request arrived. */
 export function refusalOf(
   state: State,
   { partition, slot }: KeyLocation,
@@ -46,7 +46,7 @@ export function refusalOf(
   return replica?.role.kind === 'owner' ? TRYAGAIN : redirect(state, partition, slot);
 }
 
-/** The same for a read. This slave may answer it as long as nobody else owns the partition (P7). */
+/** Like `refusalOf`, for a read, which this slave may answer as long as nobody else owns the partition (P7). */
 export function readRefusalOf(
   state: State,
   place: KeyLocation,
@@ -82,7 +82,7 @@ export function isWorthAsking(state: State, index: Partition, access: Access, no
   return hasLapsed(replica, now) || (access.isRead && role.isEstablished && state.isRegistered);
 }
 
-/** Whether it owns a partition that stays fenced until a member is back, or another slave can take its place (F9). */
+/** Whether this slave owns a partition that stays fenced until a dead member returns or is replaced (F9). */
 export function lacksMembers({ view }: State, { role, configuration }: Replica): boolean {
   if (role.kind !== 'owner' || view?.settings.membersMin === undefined) return false;
   const alive = configuration.members.filter(({ slave }) => view.slaves.get(slave)?.stage !== 'dead');

@@ -20,7 +20,7 @@ interface Subscriptions {
   bytes: number;
 }
 
-/** A link that names more keys is told of all. */
+/** The limit on the keys that a link subscribes to. Beyond it, the link is told of all changes. */
 const BYTES_MAX = 64 << 20;
 
 const LOOKS: ReadonlySet<string | undefined> = new Set(['keymiss', 'new']);
@@ -28,7 +28,9 @@ const LOOKS: ReadonlySet<string | undefined> = new Set(['keymiss', 'new']);
 const BLOCKED = new Simple('BLOCKED');
 
 export class ChangeListeners {
-  /** With the name in its gateway's marks. One of an earlier release has none. */
+  /**
+   * The links that want all changes, each with the name that its gateway uses in marks. Older gateways have no name.
+   */
   readonly #ofAll = new Map<Link, string | undefined>();
   readonly #ofKeys = new Map<Link, Subscriptions>();
 
@@ -69,7 +71,7 @@ export class ChangeListeners {
   }
 
   tell(changes: readonly KeyChange[]): void {
-    // Without marks, all that have a name get the same bytes.
+    // If no change is marked, all named gateways get the same bytes.
     const shared = new Map<boolean, Buffer | undefined>();
     const isMarked = changes.some(({ by }) => by !== undefined);
     for (const [link, name] of this.#ofAll) {
@@ -88,7 +90,9 @@ export class ChangeListeners {
   }
 }
 
-/** Undefined if nothing concerns the gateway with this name. One without would take `keymiss` and `new` for changes. */
+/**
+ * Encodes the changes that concern a gateway, if any. An unnamed gateway would mistake `keymiss` and `new` for changes.
+ */
 function reportOf(changes: readonly KeyChange[], name: string | undefined): Buffer | undefined {
   const theirs = changes.filter((change) =>
     isReport(change) ? isMarkOf(change.by, name) : name !== undefined || !LOOKS.has(change.events[0]),

@@ -20,22 +20,22 @@ import type { CommandNames } from '../../redis/commands/command-names.ts';
 /** A connection, as far as its commands on keys go. */
 export class Client<Connection extends Answering = Answering> {
   readonly connection: Connection;
-  /** Whether it is the gateway's. */
+  /** Whether the connection comes from another server, such as a gateway. */
   isServer = false;
-  /** Whether it asks for the parts of long answers itself. */
+  /** Whether the client fetches the parts of long replies itself. */
   takesParts = false;
   /** Whether `--allow-flush` says yes at the server to which the client itself is connected. */
   mayFlush = false;
-  /** The names of commands at that server, if they are not those of this one. */
+  /** The command names at the server that the client is connected to, if commands are renamed there or here. */
   names: CommandNames | undefined;
-  /** For a gateway's link only. */
+  /** The order of commands. Set only for a gateway's link. */
   order: LinkOrder<InFlight> | undefined;
   readonly pending = new Pending();
   readonly writer = new Writer();
-  /** What is run when it has none. */
+  /** Callbacks to run once the client has no pending commands. */
   afterwards: (() => void)[] = [];
   readonly transaction: Transaction;
-  /** The gateway in this process has one for all its links and clients. */
+  /** The gateway in this process shares one `Watches` among all its links and clients. */
   watches = new Watches();
   readonly scripts = new LinkScripts();
 
@@ -46,7 +46,7 @@ export class Client<Connection extends Answering = Answering> {
     this.transaction.watching.onUnwatched = (_, numbers) => this.watches.forget(numbers);
   }
 
-  /** As whom its scripts and transactions run. */
+  /** The user that the client's scripts and transactions run as. */
   get user(): User | undefined {
     const { names, connection } = this;
     const asker = connection.user === SERVER && !this.isServer ? OWN_CLIENT : connection.user;
@@ -62,12 +62,12 @@ export class Client<Connection extends Answering = Answering> {
 /** A command that was handed to the machine. */
 export interface InFlight extends Request, Ordered {
   readonly from: Client;
-  /** For the answer to the client, in its version of RESP. */
+  /** Takes the reply to the client, in the client's RESP version. */
   response: Ticket;
   readonly protocol: Protocol;
   readonly bytes: number;
   readonly line: Line;
-  /** For a command from a gateway's link. */
+  /** Set only for a command from a gateway's link. */
   readonly lane: LinkLane<InFlight> | undefined;
   /** Turns the machine's answer into the client's. */
   readonly finish: Finish | undefined;
@@ -92,5 +92,5 @@ export function whenIdle({ pending, afterwards }: Client, then: () => void): voi
 export const refuse = ({ connection }: Client, refusal: Failure, finish: Finish | undefined): void =>
   connection.reply(finish === undefined ? refusal : finish(refusal));
 
-/** Whether one of its commands to this partition is unfinished. */
+/** Whether the client has an unfinished command for this partition. */
 export const isBehind = ({ pending }: Client, partition: Partition): boolean => pending.isFor(partition);

@@ -32,7 +32,10 @@ export class CommandKeys {
     this.#messages = messages;
   }
 
-  /** The keys that say where a command runs. Undefined: it names none, and is answered. A script may need none. */
+  /**
+   * The keys that determine where a command runs. Returns undefined if it has none, as a script may, and is answered
+   * here.
+   */
   of(client: Client, spec: CommandSpec, args: readonly Buffer[]): readonly Key[] | undefined {
     const { connection } = client;
     const { database } = connection;
@@ -57,9 +60,9 @@ export class CommandKeys {
     return undefined;
   }
 
-  /** For a script that only publishes. Its messages must not overtake the client's earlier commands. */
+  /** Handles a script that only publishes. Its messages must not overtake the client's earlier commands. */
   #publishFor(client: Client, messages: readonly Message[], reply: Reply): readonly Key[] | undefined {
-    // With one partition it takes its place among them, and so later ones cannot overtake it either.
+    // With one partition, the script queues behind the pending commands, so later commands cannot overtake it either.
     if (client.pending.total > 0 && this.#host.state.view?.settings.partitions === 1) return [ANYWHERE];
     const ticket = client.connection.defer();
     whenIdle(client, () =>

@@ -12,7 +12,7 @@ import type { News } from '../replication/key-changes.ts';
 
 const NO_KEY = key(EMPTY);
 
-/** Undefined if nobody wants more than changes. */
+/** What to report about a command's lookups, or undefined if only its changes are wanted. */
 export function interestIn(news: News | undefined, mark: Mark | undefined): Interest | undefined {
   if (news === undefined) return undefined;
   const wantsMisses = news.events.includes('m');
@@ -21,7 +21,7 @@ export function interestIn(news: News | undefined, mark: Mark | undefined): Inte
   return { mark, isTracked: mark !== undefined && isTracked(mark), wantsMisses, wantsNew };
 }
 
-/** `changes`: what it has changed. */
+/** The news of a command: its `changes`, plus any wanted lookups and marks. */
 export function newsOf(
   writeSet: WriteSet,
   args: readonly Buffer[],

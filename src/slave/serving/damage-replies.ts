@@ -24,7 +24,7 @@ export const isReplaceable = (state: State, replica: Replica): boolean =>
   replica.role.kind !== 'owner' ||
   (hasLiveOthers(state, replica) && state.host.damage?.irreplaceable.has(replica.partition) !== true);
 
-/** `replica` undefined: the command concerns all partitions. */
+/** `replica` is undefined if the command concerns all partitions. */
 export function refusalForDamage(state: State, replica: Replica | undefined): Failure {
   const concerned = replica === undefined ? replicasOf(state) : [replica];
   if (concerned.every((one) => isReplaceable(state, one))) return untilFailover;
@@ -41,7 +41,7 @@ export function refusalAfter(state: State, replica: Replica | undefined, error: 
   return refusalForDamage(state, replica);
 }
 
-/** For a command that only reads. */
+/** Runs a read, and turns any damage that it hits into an error reply. */
 export function unlessDamaged<Answer>(
   state: State,
   replica: Replica | undefined,

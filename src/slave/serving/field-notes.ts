@@ -16,7 +16,10 @@ import { NEVER } from '../../redis/keyspace/time.ts';
 import { Hash } from '../../redis/types/hash/hash.ts';
 import { TimedHash } from '../../redis/types/hash/timed-hash.ts';
 
-/** What these effects do to notes. `before`: what a key held, at least if that had times. */
+/**
+ * The effects on notes that follow from `effects`. `before` gives a key's old value, at least if it had expiring
+ * fields.
+ */
 export function notesFor(effects: readonly Effect[], before: (key: Key) => Entry | undefined): Effect[] {
   const notes: Effect[] = [];
   for (const effect of effects) {
@@ -31,7 +34,7 @@ export function notesFor(effects: readonly Effect[], before: (key: Key) => Entry
   return notes;
 }
 
-/** Removes expired fields of the hash whose note has expired, until they cost so much. Returns what they cost. */
+/** Removes expired fields from the hash of an expired note, up to a cost of `budget`. Returns the cost. */
 export function removeFields(writeSet: WriteSet, note: Key, budget: number): number {
   const name = writeSet.databaseMap.nameFor(hashOfNote(note));
   const write = (): number => {

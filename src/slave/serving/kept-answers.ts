@@ -1,7 +1,7 @@
 /**
- * Admission to the reply cache, for answers that may be all that is left of what they tell: a `GETDEL` takes the value away.
- * A partition keeps them until they have arrived (`log/dedup-table.ts`). So a write is refused before it does anything if
- * there is no room for its answer, or if that could not be sent.
+ * Admission to the reply cache, for answers that may be the last copy of their data, as after `GETDEL`. A partition
+ * keeps them until they have arrived (`log/dedup-table.ts`). So a write is refused, before it has any effect, if its
+ * answer does not fit in the cache or is too large to send.
  */
 import { supports } from '../../common/feature-version.ts';
 import type { Effect } from '../../redis/keyspace/write-set.ts';
@@ -21,8 +21,9 @@ import type { Request } from './request.ts';
 const ANSWER_BYTES_MAX = 257 << 20;
 
 /**
- * How much they may take for all partitions that this slave owns. Long ones have room of their own, so that short ones never wait
- * for them. The last part of a snapshot brings all answers of its partition, so together they must fit in a frame.
+ * The limits on kept answers, over all partitions that this slave owns. Long answers have separate room, so that short
+ * ones never wait for them. The last part of a snapshot carries all answers of its partition, so together they must fit
+ * in a frame.
  */
 const KEPT_MAX: Readonly<Kept> = {
   replyCaches: 48 << 20,
@@ -43,7 +44,7 @@ const tooLong = fault('LIMIT', 'a write answers with at most 256 MiB');
 
 type Write = Pick<Request, 'run' | 'once' | 'own'>;
 
-/** Whether the answer tells what is not in the data any more. `GETEX` usually leaves the value where it was. */
+/** Whether the answer holds data that the write has removed. `GETEX` usually leaves the value in place. */
 const isTaken = ({ run }: Write, reply: Reply, effects: readonly Effect[]): boolean =>
   run.kind === 'write' &&
   run.takes === true &&
@@ -53,7 +54,7 @@ const isTaken = ({ run }: Write, reply: Reply, effects: readonly Effect[]): bool
 /** What is kept in all partitions that this slave owns, in one step of the machine. */
 export class KeptAnswers {
   readonly #state: State;
-  /** Undefined: not counted yet. */
+  /** The totals, counted on first use. */
   #kept: Kept | undefined;
 
   constructor(state: State) {
@@ -68,15 +69,15 @@ export class KeptAnswers {
     return bytes > ANSWER_BYTES_MAX ? tooLong : (this.#reserveFor(request, dedupTable, bytes) ?? true);
   }
 
-  /** Slaves of an earlier version would misread them. */
+  /** Whether long answers may be kept. Slaves of an earlier version would misread them. */
   get #keepsLong(): boolean {
     const { view } = this.#state;
     return view !== undefined && supports(view, 'long-cached-replies');
   }
 
   /**
-   * Why there is no room; undefined: there is, or nobody would ask for the answer again. After TRYAGAIN the gateway sends the
-   * write again. By then it has told which answers it has.
+   * Reserves room for an answer that may be asked for again, or returns an error. After TRYAGAIN the gateway resends
+   * the write, and by then it has confirmed the answers that it has.
    */
   #reserveFor({ once, own }: Write, dedupTable: DedupTable, bytes: number): Failure | undefined {
     if (own !== undefined) return this.#reserve(dedupTable, own.once, bytes, OF_CLIENTS) ? undefined : noRoom;
@@ -88,7 +89,7 @@ export class KeptAnswers {
     if (cost === 0) return true;
     const kind = bytes > SHORT_LENGTH_MAX ? long : short;
     const kept = (this.#kept ??= this.#count());
-    // What is weighed as long may turn out short, so those must not be above their limit either.
+    // An answer estimated as long may turn out short, so the short answers must be within their limit too.
     const shortCost = kind === short ? cost : 0;
     const hasRoom = kept[short] <= KEPT_MAX[short] && dedupTable.canKeep(writer, shortCost);
     if (!hasRoom || kept[kind] + cost > KEPT_MAX[kind]) return false;
@@ -99,7 +100,7 @@ export class KeptAnswers {
   #count(): Kept {
     const kept = this.#sum();
     if (KINDS.every((kind) => kept[kind] <= KEPT_MAX.replyCaches / 2)) return kept;
-    // Where nothing is written, nobody has looked yet for answers that were kept for long enough.
+    // In partitions without writes, nothing has dropped the old answers yet.
     const { host, replicas } = this.#state;
     for (const replica of replicas)
       if (replica?.role.kind === 'owner')

@@ -1,5 +1,5 @@
 /**
- * Keeps a KEYS that waits for the disk between its pages to the answer of one moment: that of its last page.
+ * Makes the reply of a KEYS that waits for the disk between pages reflect a single moment: that of its last page.
  *
  *     page ─ wait ─ page ─ wait ─ page ─► the keys found, corrected by what the logs have committed during the waits
  *
@@ -70,7 +70,7 @@ export class KeysListing {
   /** The written keys may take as much memory as an answer. */
   #room = answerBytesMax();
 
-  /** To be made in the turn of the first page. */
+  /** Must be created in the same turn as the first page is read. */
   constructor(state: State, wanted: WantedKeys) {
     this.#state = state;
     this.#wanted = wanted;

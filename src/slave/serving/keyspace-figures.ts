@@ -9,10 +9,10 @@ import type { Memtable } from '../tables/memtable.ts';
 import { sumsOf } from '../tables/tables.ts';
 import { keysOfReplicas } from './scan.ts';
 
-/** Some milliseconds. */
+/** The work budget with a warm store, which takes a few milliseconds. */
 const WARM = { reads: 8_192, samples: 2_048 };
 
-/** Each read may wait for the disk. */
+/** The work budget with a cold store, where each read may wait for the disk. */
 const COLD = { reads: 8, samples: 320 };
 
 const REPORTED_SAMPLES = 320;
@@ -43,7 +43,10 @@ export class KeyspaceFigures {
 const meanTtlIn = (expiries: ExpiryCounts, stored: number, nowMs: number): number =>
   Math.max(0, Math.round((expiries.meanOf(stored) ?? nowMs) - nowMs));
 
-/** For the leader, whose gateway adds them up. It is asked every few seconds, so it reads little, and nothing from a cold disk. */
+/**
+ * Expiry figures for the leader, whose gateway adds them up. Runs every few seconds, so it reads little, and nothing
+ * from a cold disk.
+ */
 export function expiringKeysOf(state: State, nowMs: number): readonly ExpiringKeys[] {
   const { host } = state;
   const owned = replicasOf(state).filter(({ role }) => role.kind === 'owner');
@@ -63,7 +66,9 @@ export function expiringKeysOf(state: State, nowMs: number): readonly ExpiringKe
     }));
 }
 
-/** About what their data counts for `maxmemory`. A key that was written since the last checkpoint may count twice. */
+/**
+ * The approximate size of the replicas' data for `maxmemory`. A key written since the last checkpoint may count twice.
+ */
 export const dataBytesOf = (replicas: readonly Replica[]): number =>
   replicas.reduce(
     (sum, { table }) =>

@@ -14,11 +14,11 @@ const tooManyWriters = fault(
   'the dedup table of this partition is full: too many clients send idempotent writes',
 );
 
-/** Whether the write is to be done, or what it was answered before. The gateway may have numbered it, and its client. */
+/** Whether the write is new, or how it was answered before. Both the gateway and the client may have numbered it. */
 export function judge(dedupTable: DedupTable, { once, own }: Request, now: Stamp): Verdict {
   const verdict = once === undefined ? NEW : dedupTable.judge(once);
   if (own === undefined) return verdict;
-  // A long answer is kept for the client alone.
+  // A long answer is kept only in the client's dedup entry.
   if (verdict.kind === 'done' && verdict.answer === LOST) return knownOr(verdict, dedupTable.judge(own.once));
   if (verdict.kind !== 'new') return verdict;
   const ownVerdict = judgeOwn(dedupTable, own, now);
@@ -28,16 +28,16 @@ export function judge(dedupTable: DedupTable, { once, own }: Request, now: Stamp
 
 const knownOr = (lost: Verdict, own: Verdict): Verdict => (own.kind === 'done' ? own : lost);
 
-/** The same for a write that its client has numbered. If it is neither known nor to be done, the answer says why. */
+/** Judges a write that its client has numbered. If it is new but must not run, the answer says why. */
 function judgeOwn(dedupTable: DedupTable, own: Own, now: Stamp): Verdict {
   const verdict = dedupTable.judge(own.once);
-  // The client has sent a later one meanwhile.
+  // The client has sent a later write meanwhile.
   if (verdict.kind === 'refused') return { kind: 'done', answer: LOST };
   const refusal = verdict.kind === 'new' ? refusalOf(dedupTable, own, now) : undefined;
   return refusal === undefined ? verdict : { kind: 'done', answer: refusal };
 }
 
-/** The second word is the time by which `until` counts, so that the client can send it again with another one. */
+/** The error's second word is the partition's time, so that the client can retry with a corrected `until`. */
 const untimely = (now: Stamp, why: string): Failure =>
   fault('NOTONCE', `${Math.floor(now)} is the time of its partition, and ${why}`);
 

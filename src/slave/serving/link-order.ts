@@ -47,7 +47,7 @@ export class LinkLane<Command extends Ordered> {
   #inFlight: Command[] = [];
   /** The ticket of the first command that was refused since the last RESUME. */
   #refusedFrom = Infinity;
-  /** A write's number is its place on the link and this. */
+  /** A write's number is its position on the link plus this offset. */
   #offset = 0;
   #lastNumber = 0;
   /** The ticket of the last write that was answered and not refused. */
@@ -95,7 +95,9 @@ export class LinkLane<Command extends Ordered> {
     return known;
   }
 
-  /** Refuses the reads behind a refusal. None is to be repeated if a write comes after it that was done, or may be. */
+  /**
+   * Refuses the reads that follow a refusal. A read must not be retried if a later write was done, or may have been.
+   */
   #turnAway(known: readonly Command[]): void {
     const lastWrite = this.#lastWrite();
     for (const command of known) {

@@ -37,9 +37,9 @@ interface Parts {
 export class LocalClients implements LocalSlave {
   wantsChanges = false;
   onChanges: (changes: readonly KeyChange[]) => void = () => undefined;
-  /** Their commands pass no dispatcher of the slave, so they are counted here. */
+  /** The number of local clients' commands. They bypass the slave's dispatcher, so they are counted here. */
   commandCount = 0;
-  /** Also those of the gateway's links to this slave, since WATCH may come on one way and EXEC on the other. */
+  /** Shared with the gateway's links to this slave, since WATCH and EXEC may arrive by different routes. */
   readonly watches = new Watches();
   readonly #parts: Parts;
   readonly #writes: PlainWrites;

@@ -27,15 +27,18 @@ import { evaluate } from './evaluation.ts';
 import type { Reading } from './request.ts';
 import type { PartitionReadView } from './read-view.ts';
 
-/** Each keeps the store from reusing space. Further ones are read at once, like those of a transaction. */
+/**
+ * The maximum number of open answers, each of which pins space in the store. Further answers are read whole, as in a
+ * transaction.
+ */
 const ANSWERS_MAX = 32;
 
-/** Who asks for a part asks for the next one at once, unless it has left. */
+/** An answer is dropped after this long without a request. A live reader asks for the next part at once. */
 const UNREAD_MS = 5_000;
 
 const gone = fault('CLUSTERDOWN', 'the slave has forgotten the rest of this answer: ask again');
 
-/** Reads, but no more than one turn may take. Whoever wants to know where the time goes gets everything at once. */
+/** Runs a read, limited to what fits in one turn. A traced command is not limited. */
 export function runInPart(state: State, writeSet: WriteSet, reading: Reading): Reply {
   const { wholeElements: elements, bytes } = state.host.limits.answer;
   if (reading.trace === undefined) writeSet.answerPart = partFrom(0, { elements, bytes });
@@ -75,14 +78,14 @@ export function announceParts(
   return told;
 }
 
-/** The name of the answer that this announces. Nothing else that reads like an announcement is one. */
+/** The name of the long answer that `reply` announces. Compares by identity, so a look-alike reply does not count. */
 export function leasedBy({ longAnswers: { open } }: State, reply: Reply): string | undefined {
   if (open.size > 0 && reply instanceof Simple)
     for (const [name, { told }] of open) if (told === reply) return name;
   return undefined;
 }
 
-/** The part that begins with this element. The answer is forgotten with its last one. */
+/** The part that begins at element `from`. The answer is dropped after its last part. */
 export function partOf(state: State, name: string, from: number, now: Instant): Failure | ListPart<Reply> {
   const answer = state.longAnswers.open.get(name);
   if (answer === undefined) return gone;
@@ -92,7 +95,7 @@ export function partOf(state: State, name: string, from: number, now: Instant): 
   return part;
 }
 
-/** Forgets those for which nobody asks. To be called from time to time. */
+/** Drops the long answers that nobody asks for. To be called from time to time. */
 export function forgetUnread(state: State, now: Instant): void {
   for (const [name, { usedAt }] of state.longAnswers.open)
     if (now >= state.host.busy.deadlineOf(usedAt, UNREAD_MS)) forget(state, name);

@@ -94,7 +94,7 @@ export function askOthers(state: State): void {
 
 const askDueAt = ({ askedAt }: State): Instant => after(askedAt, ASK_EVERY_MS);
 
-/** Whether the members cannot say it, or one of them has not. */
+/** Whether to ask the coordination server to confirm the owner, because the members cannot, or are slow to answer. */
 const isForCoordination = ({ host, parked }: State, replica: Replica): boolean => {
   const [first] = parked.get(replica) ?? [];
   const isWaitingLong = first !== undefined && host.now - first.request.at >= ASK_EVERY_MS;

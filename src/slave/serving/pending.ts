@@ -3,13 +3,13 @@ import type { Partition } from '../../common/ids.ts';
 
 /** One client's commands of one partition. */
 export interface Line {
-  /** How many are not answered. */
+  /** The number of unanswered commands. */
   length: number;
-  /** The ticket of the last one that the machine was given, answered or not. */
+  /** The ticket of the last command given to the state machine, answered or not. */
   last: number;
 }
 
-/** When nothing is pending, so many lines are kept for the next commands. */
+/** The maximum number of empty lines kept for reuse when nothing is pending. */
 const KEPT_MAX = 8;
 
 export class Pending {

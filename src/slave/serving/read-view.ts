@@ -48,9 +48,9 @@ export class PartitionReadView implements ReadView {
   #ahead: PageReadAhead | undefined;
   /** Whether a script or a pattern has asked for keys that its command does not name. */
   hasStrayed = false;
-  /** Why the present write may not need more space. A script hears it only if it calls a command that does. */
+  /** The error for the current write if it needs more space. A script gets it only when it calls such a command. */
   refusalToGrow: Failure | undefined = undefined;
-  /** Set for a dry run, which either may end by a `Refusal`. */
+  /** Set during a dry run. Both `random` and `beforeFind` may end the run by throwing a `Refusal`. */
   dryRun: { readonly random: Prng; beforeFind(key: Key): void } | undefined = undefined;
 
   constructor(state: State, replica: Replica, { now, aheadMs }: Time, sees: 'committed' | 'everything') {
@@ -164,7 +164,7 @@ export class PartitionReadView implements ReadView {
     return stored;
   }
 
-  /** What a patch of this key would change. Undefined if replicas might have to wait for their disks to find that. */
+  /** The value that a patch of this key would apply to. Undefined if replicas might have to read it from disk. */
   baseOf(key: Key): Buffer | undefined {
     const { prepared, table } = this.#replica;
     const { host } = this.#state;
@@ -173,14 +173,17 @@ export class PartitionReadView implements ReadView {
     return unlessBroken(host, table, () => this.find(key))?.value;
   }
 
-  /** An intact record may be an old one, and the cache may hold a false miss. So only the last replica reads, and from its table (K3). */
+  /**
+   * Only the last replica reads a damaged table, since even an intact record may be outdated. It skips the cache, which
+   * may hold a false miss (K3).
+   */
   #findInDamaged(key: Key): StoredValue | undefined {
     const { table } = this.#replica;
     if (isReplaceable(this.#state, this.#replica)) checkComplete(table);
     return lookup(this.#state.host.tables, table, key);
   }
 
-  /** What it shows now of these keys and their pages, for as long as it is needed. */
+  /** A snapshot of these keys and their pages, which stays valid until it is closed. */
   freeze(named: readonly Key[]): FrozenReadView {
     const { databaseMap } = this;
     const keys = named.map((key) => databaseMap.storedKey(key));

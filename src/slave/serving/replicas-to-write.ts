@@ -34,7 +34,10 @@ export function lacksGoodReplicas({ host, replicas }: State, partition: Partitio
 const writes = (spec: CommandSpec | undefined, args: readonly Buffer[]): boolean =>
   spec !== undefined && specIn(spec, args).flags.includes('write');
 
-/** While replicas are lacking. Undefined: the command only reads, or it is a script or a transaction, which find out themselves. */
+/**
+ * The error for a command while replicas are lacking. Undefined for reads, and for scripts and transactions, which
+ * check themselves.
+ */
 export function refusalWithoutReplicas({ view }: State, args: readonly Buffer[]): Failure | undefined {
   const [name = EMPTY] = args;
   // An earlier gateway takes every NOREPLICAS for a reason to send the command again.
@@ -42,7 +45,7 @@ export function refusalWithoutReplicas({ view }: State, args: readonly Buffer[])
   return writes(commandOf(name), args) || isWord(name, 'flush') ? noGoodReplicas : undefined;
 }
 
-/** The same transaction, but discarded as a whole if one of its commands writes while replicas are lacking. */
+/** Wraps a transaction, so that it is discarded if any of its commands writes while replicas are lacking. */
 export const needingReplicas =
   (state: State, partition: Partition, commands: readonly Part[], write: Write): Write =>
   (args, writeSet) =>

@@ -25,7 +25,7 @@ export interface KeyLocation {
 /** How a client's own write is recognised when it comes again (`PIAZZA ONCE`). */
 export interface Own {
   readonly once: Once;
-  /** After this time it is done no more. */
+  /** The write is not executed after this time. */
   readonly until: Stamp;
 }
 
@@ -33,24 +33,24 @@ export interface Own {
 export interface ClientCommand extends KeyLocation {
   readonly keys: readonly Key[];
   readonly args: readonly Buffer[];
-  /** In which it runs; 0 if it is left out. */
+  /** The database that the command runs in. The default is 0. */
   readonly database?: number | undefined;
-  /** Whose scripts may do only what the user may. Undefined: they may do everything. */
+  /** The user whose permissions limit the command's scripts. If undefined, they may do everything. */
   readonly user?: User | undefined;
   /** `CLIENT NO-TOUCH` */
   readonly isNoTouch?: boolean | undefined;
-  /** Under which it is reported. */
+  /** The mark under which the command is reported in the news (M10). */
   readonly mark?: Mark | undefined;
   readonly run: Run | { readonly kind: 'look'; readonly look: Look };
-  /** Whether it may need more space on the disk. */
+  /** Whether the command may need more disk space. */
   readonly grows: boolean;
-  /** For a write that its client has numbered, since it may send it again. */
+  /** Set for a write that its client has numbered, in order to retry it safely. */
   readonly own?: Own | undefined;
-  /** For a gateway's word that it has the answers to its writes up to this number. Nothing else is done then. */
+  /** Set if a gateway confirms the answers to its writes up to `upTo`. The command then does nothing else. */
   readonly heard?: { readonly by: Sender; readonly upTo: number } | undefined;
   /** For a blocking command: it blocks as this waiter if it finds nothing. */
   readonly waiter?: Waiter | undefined;
-  /** Defined if its client wants to know where the time goes. */
+  /** Set if the client has asked for a timing trace. */
   readonly trace?: Trace | undefined;
 }
 
@@ -60,15 +60,15 @@ export interface Request extends ClientCommand {
   /** Identifies the connection. The requests of one connection take effect in order. */
   readonly from: object;
   /**
-   * When it came. Its time limit counts from here, and only questions sent after this can show that it may be answered
-   * (P4).
+   * When the request arrived. Its time limit counts from here, and only confirmations requested later allow it to be
+   * answered (P4).
    */
   readonly at: Instant;
   /** Whether its client reads from followers, too, and this slave is a follower that may answer. */
   readonly isAtFollower: boolean;
-  /** For a write from a gateway, which may send it again. */
+  /** Set for a write from a gateway, which may resend it. */
   readonly once?: Once | undefined;
-  /** Whether it came behind an unfinished request of its own connection, whose effects it must see. */
+  /** Whether the request follows an unfinished request of its connection, whose effects it must see. */
   readonly isBehind: boolean;
 }
 

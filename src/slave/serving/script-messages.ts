@@ -21,14 +21,14 @@ interface Announced {
 
 export class ScriptMessages {
   readonly pubsub: PubSub;
-  /** By the tickets of their commands. */
+  /** The announced messages, by the tickets of their commands. */
   readonly #announced = new Map<number, Announced>();
 
   constructor(pubsub: PubSub) {
     this.pubsub = pubsub;
   }
 
-  /** Takes those of one step. `sent` hears of each command whose messages are on their way. */
+  /** Handles the messages of one step. `sent` is called for each command whose messages were published. */
   take(all: readonly Published[], sent: (ticket: number, receipt: Receipt) => void): void {
     const { mesh } = this.pubsub;
     for (const { ticket, messages, isCommitted } of all) {
@@ -37,7 +37,7 @@ export class ScriptMessages {
         this.#settle(ticket);
       } else this.#announced.set(ticket, { messages, settle: mesh.announce(messages) });
     }
-    // The entries of this step leave next. Whatever they commit must be with the system by then.
+    // This step's log entries are sent next. The announcements must reach the operating system before those can commit.
     mesh.flush();
   }
 

@@ -17,7 +17,7 @@ interface Functions {
   libraries: Libraries;
 }
 
-/** It does nothing unless `isUnchanged` says so of the watched keys. */
+/** Builds a transaction's write, which does nothing unless `isUnchanged` confirms the watched keys. */
 export const transactionOf =
   (commands: readonly Queued[], isUnchanged: (data: Data) => boolean, scripts: Functions): Write =>
   (_, writeSet) => {
@@ -37,7 +37,10 @@ export const transactionOf =
     }
   };
 
-/** Changes the libraries for the calls behind it. The client's server makes the real change, and answers it (L12). */
+/**
+ * Changes the libraries for the rest of the transaction. The client's server makes the real change, and answers it
+ * (L12).
+ */
 function change(scripts: Functions, { args }: Queued): Reply {
   const order = librariesOrderIn(args);
   const changed = order instanceof Failure ? order : changedLibraries(scripts.libraries, order.change);
@@ -49,6 +52,7 @@ function change(scripts: Functions, { args }: Queued): Reply {
 /** Ends the transaction after a limit. All its commands together have the time of one script (L4). */
 function checkOutcome(reply: Reply, isLate: () => boolean): void {
   if (isLate()) throw TOO_SLOW;
-  // Redis would have done it, and those behind it rely on that: DEL must not go on when LRANGE has shown nothing.
+  // Redis would have run this command, and later commands rely on that: a DEL must not follow an LRANGE that returned
+  // nothing.
   if (reply instanceof Failure && reply.text.startsWith('LIMIT ')) throw new Refusal(reply);
 }

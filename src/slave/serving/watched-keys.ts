@@ -15,7 +15,7 @@ import { KeyMap } from '../../common/util/key-map.ts';
 import { type DatabaseMap, isSwap } from '../../redis/keyspace/database-map.ts';
 
 interface Counter {
-  /** With the database that clients select. */
+  /** The key, with the database number that clients select. */
   readonly key: Key;
   writes: number;
   watches: number;
@@ -43,7 +43,7 @@ export class WatchedKeys {
   }
 
   watch(keys: readonly Key[], exists: Exists): Watch {
-    // A look may throw, and then nothing is watched.
+    // Look up all keys first, so that nothing is watched if a lookup throws.
     const existing = keys.map(exists);
     const watched = keys.map((key, index) => {
       noteProgress();

@@ -6,7 +6,7 @@ import type { Watch } from './watched-keys.ts';
 /** A link has room for several clients that each watch all they may. */
 const CLIENTS_MAX = 2;
 
-/** During an upgrade no gateway says which watches have ended, so most of those that are kept have. */
+/** The lower limit during an upgrade, when gateways do not report ended watches, so most kept watches are stale. */
 const EARLIER_BYTES_MAX = 32 << 20;
 
 /** What a watch takes besides its keys. */
@@ -33,13 +33,13 @@ export class Watches {
     }
   }
 
-  /** Undefined if one of them is unknown. */
+  /** The watches with these numbers, or undefined if any is unknown. */
   all(numbers: readonly number[]): readonly Watch[] | undefined {
     const found = numbers.flatMap((number) => this.#kept.get(number) ?? []);
     return found.length === numbers.length ? found : undefined;
   }
 
-  /** Returns whether all of them were known. */
+  /** Ends these watches, and returns whether all were known. */
   forget(numbers: readonly number[] = [...this.#kept.keys()]): boolean {
     return numbers.filter((number) => this.#forget(number)).length === numbers.length;
   }

@@ -156,7 +156,7 @@ export const fences: readonly Bug[] = [
       },
       {
         file: HARD_STATE,
-        find: '  // Its owner may not have been heard yet.\n',
+        find: '  // Give the new owner time to be heard before standing for election.\n',
         replace: '  replica.given.clear();\n',
       },
     ],

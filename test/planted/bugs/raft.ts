@@ -176,8 +176,8 @@ const bugs: readonly Bug[] = [
     edits: [
       {
         file: MEMBERS,
-        find: "role.phase !== 'open' || isFenced(replica)) return;\n  // It was",
-        replace: "role.phase === 'closed' || isFenced(replica)) return;\n  // It was",
+        find: "role.phase !== 'open' || isFenced(replica)) return;\n  // The request",
+        replace: "role.phase === 'closed' || isFenced(replica)) return;\n  // The request",
       },
       {
         file: MEMBERS,

@@ -36,13 +36,16 @@ import {
 import type { Grow } from '../role.ts';
 import type { Candidacy, Replaced } from './standing.ts';
 
-/** Members stand one after the other, this share of a lease time apart, so that they do not share the votes (R7). */
+/** Members stand for election this fraction of a lease time apart, to avoid split votes (R7). */
 const STAGGER_SHARE = 1 / 8;
 
-/** Those that have not answered are asked again after this share of a lease time. */
+/** Voters that have not answered are asked again after this fraction of a lease time. */
 const ASK_AGAIN_SHARE = 1 / 4;
 
-/** An owner closes when so many questions in a row, over so many lease times, have had too few answers (R11). */
+/**
+ * An owner closes once `UNANSWERED_MAX` requests in a row, over `UNHEARD_LEASES` lease times, got too few answers
+ * (R11).
+ */
 const UNANSWERED_MAX = 9;
 const UNHEARD_LEASES = 3;
 
@@ -54,7 +57,7 @@ export const noop = (): void => undefined;
 export const epochAfter = ({ fence: fenced, standing }: Replica): Epoch =>
   epoch(Math.max(fenced, standing.highest) + 1);
 
-/** The same, to be used now. Nobody else here uses it. */
+/** Reserves and returns `epochAfter`, so that this replica never uses it twice. */
 export function nextEpoch(replica: Replica): Epoch {
   const { standing } = replica;
   standing.highest = epochAfter(replica);
@@ -124,8 +127,8 @@ const replacedBy = ({ standing: { replaced }, configuration }: Replica): Replace
   replaced?.epoch === configuration.epoch && !replaced.isOver ? replaced : undefined;
 
 /**
- * The new list of members is in force from here on. Whether the owner has opened with it must be known after a restart,
- * so it is durable first that there is no way back.
+ * Makes the new member list final. This must be durable before the owner opens, so that it cannot go back to the old
+ * list after a restart.
  */
 export function keepList(replica: Replica, host: Host, then: (host: Host) => void): void {
   const replaced = replacedBy(replica);
@@ -199,7 +202,8 @@ function begin(
 function ask(replica: Replica, candidacy: Candidacy, host: Host): void {
   const { partition, log, configuration } = replica;
   const { epoch: number, isTrial, released, voters, supporters, grow } = candidacy;
-  // It has lost what made it a member. Its vote would not count, and would only make it stop learning.
+  // Skip the learner: it has lost the data that made it a member. Its vote would not count, and would only stop its
+  // copy.
   const learner = grow?.learner.member.slave;
   candidacy.askedAt = host.now;
   const end = since(log.end, configuration);
@@ -208,7 +212,10 @@ function ask(replica: Replica, candidacy: Candidacy, host: Host): void {
       host.out.candidacy(slave, { partition, epoch: number, isTrial, released, end });
 }
 
-/** A log that was forfeited counts for nothing, so the new one goes further from its beginning on (N5). */
+/**
+ * The position to compare in elections. A forfeited log counts as empty, so any entry after the forfeit outranks it
+ * (N5).
+ */
 const since = ({ epoch: last, seq }: Position, { since: beginning = NOBODY }: Configuration): Position =>
   last < beginning ? { epoch: beginning, seq: 0 } : { epoch: last, seq };
 
@@ -240,7 +247,7 @@ function isBound(replica: Replica, to: SlaveId, released: Epoch, host: Host): bo
   const { configuration, given } = replica;
   const { now, startedAt, leaseMs } = host;
   if (released > 0 && configuration.epoch === released) return false;
-  // It has forgotten to whom it gave leases before it started (R3).
+  // For one lease time after a restart, a member does not know whom it has given leases (R3).
   if (isAuthority(replica, now) || now < after(startedAt, leaseMs)) return true;
   for (const [slave, until] of given) if (slave !== to && until > now) return true;
   return false;

@@ -23,8 +23,8 @@ import { majorityOf } from '../majority.ts';
 import { epochAfter, nextEpoch, noop, ownerFirst, renew, stand } from './elections.ts';
 
 /**
- * A learner waits to become a member until a configuration of its number leaves it out (G5). So many epochs may come
- * before that one.
+ * How far a grow's epoch lies ahead, which leaves room for elections during the copy. A learner waits to become a
+ * member until a configuration of that epoch leaves it out (G5).
  */
 const EPOCHS_TO_WAIT = 16;
 
@@ -34,7 +34,7 @@ const LEADERSHIP_TRANSFER_MS = 1_000;
 export function onMembersRequest(replica: Replica, membersRequest: MembersRequest, host: Host): void {
   const { role, configuration, partition } = replica;
   if (role.kind !== 'owner' || role.phase !== 'open' || isFenced(replica)) return;
-  // It was planned for other members (R15). The coordination server may not have heard of these.
+  // The request may be for an outdated configuration (R15). Then tell the coordination server the current one.
   if (configuration.epoch !== membersRequest.epoch) host.out.elected.push({ partition, configuration });
   else fulfil(replica, role, membersRequest, host);
 }
@@ -106,7 +106,7 @@ export function transferLeadership(replica: Replica, host: Host): void {
   const isInSync = peers.get(slave)?.acked === log.end.seq && committed === log.end.seq;
   if (isInSync && waiting.length === 0) {
     const highest = nextEpoch(replica);
-    // From here on it answers nobody under this epoch, whatever happens. So leases to it bind no one (R10).
+    // From here on this owner answers nobody under this epoch, whatever happens. So leases to it bind no one (R10).
     fence(replica, highest, host, noop);
     host.out.send(slave, { kind: 'take-over', partition, epoch: configuration.epoch, highest });
   } else if (host.now >= until) {

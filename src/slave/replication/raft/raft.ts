@@ -107,7 +107,7 @@ export const raft: ReplicationProtocol = {
   },
 
   onTick(replica, host) {
-    // Those that are asked where their logs end are told when they are in sync.
+    // Members that are being probed are told once they are in sync.
     const inSync = [...replica.peers.values()].filter(({ state }) => state === 'streaming');
     tellCommitted(replica, inSync, host);
   },

@@ -7,9 +7,9 @@ import type { Grow } from '../role.ts';
 /** A member asks the others to make it the owner. */
 export interface Candidacy {
   readonly epoch: Epoch;
-  /** It only asks whether it would be supported (R4). */
+  /** A pre-vote: the candidate only asks whether it would be supported (R4). */
   readonly isTrial: boolean;
-  /** The members under that epoch, this one first. */
+  /** The members under the new epoch, with the candidate first. */
   readonly members: readonly Member[];
   /** The members whose majority decides. */
   readonly voters: readonly Member[];
@@ -17,18 +17,18 @@ export interface Candidacy {
   readonly released: Epoch;
   /** An owner that changes the members goes on copying to this learner. */
   readonly grow: Grow | undefined;
-  /** Those that have said yes. */
+  /** The voters that have said yes. */
   readonly supporters: Set<SlaveId>;
   readonly since: Instant;
   askedAt: Instant;
 }
 
 export interface Replaced {
-  /** Under this epoch the new list is in force when the owner has opened. */
+  /** The epoch of the new member list, which takes effect once the owner has opened. */
   readonly epoch: Epoch;
   readonly members: readonly Member[];
   readonly at: Instant;
-  /** The owner opens as soon as it is durable that there is no way back. */
+  /** Whether the old list is given up for good. The owner opens as soon as that is durable. */
   isOver: boolean;
 }
 
@@ -36,11 +36,11 @@ export interface Standing {
   candidacy: Candidacy | undefined;
   /** The list that this owner has replaced. It goes back to that list if it cannot open with the new one (R13). */
   replaced: Replaced | undefined;
-  /** Whom it has supported last. It supports one candidate in each epoch. */
+  /** The candidate that this member last voted for. It has one vote per epoch. */
   supported: { readonly epoch: Epoch; readonly slave: SlaveId } | undefined;
   /** No epoch above this one is known here. */
   highest: Epoch;
-  /** Until then another member may be elected, or make itself heard. */
+  /** This member does not stand before this time, so that another can be elected or make itself heard. */
   quietUntil: Instant;
 }
 

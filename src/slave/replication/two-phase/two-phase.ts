@@ -22,7 +22,7 @@ const strongReads = new ReadsAnywhere(({ members }) => members[0]?.slave);
 function commitHeld(replica: Replica, host: Host): void {
   settleOwner(replica, host);
   tellCommitted(replica, replica.peers.values(), host);
-  // Those that have met an expired key wait for its removal.
+  // Reads that have met an expired key wait for its removal to be committed.
   answerReads(replica, host);
 }
 

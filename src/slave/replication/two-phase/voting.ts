@@ -88,7 +88,7 @@ export const voting: Voting<Replica, Host> = {
   onVote(replica, from, { epoch, number, vote }, host) {
     const ballot = ballotOf(replica);
     if (ballot?.number !== number || ballot.epoch !== epoch) return;
-    // If it was asked twice and has changed its mind, its objection stands.
+    // If a member was asked twice and voted differently, its objection stands.
     if (!ballot.votes.has(from) || vote !== 'yes') ballot.votes.set(from, vote);
     if (isComplete(ballot, replica)) host.released.add(replica);
   },

@@ -33,7 +33,7 @@ import { Pieces } from './pieces.ts';
 import { Rests } from './rests.ts';
 import type { SnapshotHost } from './snapshots.ts';
 
-/** Other clients wait while an answer is made. A single entry may be larger. */
+/** The maximum log bytes per answer, since other clients wait while it is built. A single entry may be larger. */
 const LOG_BYTES_MAX = 1 << 20;
 
 const elsewhere = new Failure('ERR this is another slave, or another cluster');
@@ -50,7 +50,7 @@ export class ArchiveReads {
   readonly #host: ArchiveHost;
   readonly #pieces = new Pieces();
   readonly #rests = new Rests();
-  /** How many commands were an archiver's. */
+  /** The number of commands received from archivers. */
   #taken = 0;
 
   constructor(host: ArchiveHost) {
@@ -147,7 +147,7 @@ const isPlace = (place: Buffer | undefined): boolean =>
 const hasPosition = (replica: Replica, position: Position, { backlog }: Host): boolean =>
   replica.log.has(position) || backlog?.has(replica, position) === true;
 
-/** Undefined if this log does not go on from there (A1). */
+/** The committed entries after `position`, or undefined if this log does not continue from there (A1). */
 function committedAfter(
   replica: Replica,
   position: Position,
@@ -156,7 +156,7 @@ function committedAfter(
 ): readonly Entry[] | undefined {
   const { log, committed } = replica;
   if (log.has(position)) return bytes > 0 ? log.between(position.seq, committed, bytes) : [];
-  // Its epoch is on the disk, and is checked when its turn comes.
+  // Checking the position's epoch needs a disk read, so it waits until entries are actually requested.
   if (bytes <= 0) return (host.backlog?.nextBytes(replica, position.seq) ?? 0) > 0 ? [] : undefined;
   const earlier = host.backlog?.after(replica, position.seq, bytes);
   return earlier?.[0]?.previousEpoch === position.epoch ? earlier : undefined;

@@ -26,7 +26,7 @@ export class ChangeCount {
     };
     const hasAll = view?.configurations.every((one) => hasMember(one, config.self)) !== false;
     const replicas = Math.max(1, view?.configurations[0]?.members.length ?? 1);
-    // The sum falls when a slave dies.
+    // Use the absolute difference, because the reported sum falls when a slave dies.
     const reported = Math.ceil(Math.abs(now.reported - last.reported) / replicas);
     this.#count += now.applied - last.applied + (hasAll ? 0 : reported);
     // A replica that was away gets a full sync instead of the writes, and then there is a new view.

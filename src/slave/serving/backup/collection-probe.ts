@@ -2,7 +2,8 @@
  * Finds out whether the pages of the large collections that a backup reads next are in the page cache, and asks the disk for all
  * missing ones together. They lie anywhere in the file, so the main thread would otherwise wait for hundreds of reads in turn.
  *
- * It goes on behind a missing page, and as far again as the reader will. A wrong guess costs only time.
+ * The probe continues past a missing page, and looks twice as far as the reader will get. A wrong guess costs only
+ * time.
  */
 import type { Entry } from '../../../redis/keyspace/entry.ts';
 import { isLargeEntry, rootsOf } from '../../../redis/keyspace/pages/large.ts';
@@ -21,15 +22,18 @@ import type { StoreSnapshot, TableStore } from '../../../storage/table-store.ts'
 import { dataKey, type TableId } from '../../log/store-layout.ts';
 import { decodeRecord } from '../../tables/record.ts';
 
-/** A missing branch counts as so many leaves. */
+/** The number of leaves assumed below a branch that is not in memory. */
 const GUESSED_LEAVES = 32;
 
-/** In multiples of what the reader takes: how many bytes of pages hold that at most, and how many are asked for. */
+/**
+ * In multiples of the bytes that the reader takes: the most page bytes that it can need, and the page bytes to
+ * prefetch.
+ */
 const NEEDED_TIMES = 1.5;
 const ASKED_TIMES = 3;
 
 export interface ProbedTable {
-  /** Its present version mostly has the same pages on disk as the snapshot. */
+  /** The live store, which mostly has the same pages on disk as the snapshot. */
   readonly tables: Pick<TableStore, 'prefetch'>;
   readonly store: Pick<StoreSnapshot, 'get'>;
   readonly id: TableId;
@@ -37,9 +41,9 @@ export interface ProbedTable {
 
 export interface NextEntries {
   readonly entries: Iterable<Entry>;
-  /** With which the first one begins. */
+  /** The element at which reading begins in the first entry. */
   readonly element: number;
-  /** Of their elements, the reader takes about so many. */
+  /** Roughly how many bytes of elements the reader takes. */
   readonly bytes: number;
 }
 
@@ -67,7 +71,7 @@ class Probe {
   readonly #table: ProbedTable;
   readonly #takenBytes: number;
   #passedBytes = 0;
-  /** A missing leaf counts like the last one that was seen. */
+  /** The size of the last leaf seen, as an estimate for missing leaves. */
   #leafBytes = PAGE_BYTES_MAX;
 
   constructor(table: ProbedTable, takenBytes: number) {
@@ -79,13 +83,16 @@ class Probe {
     return this.#passedBytes >= ASKED_TIMES * this.#takenBytes;
   }
 
-  /** `from`: the first element below it that is wanted. `height`: as its branch says; 0 for a root. */
+  /**
+   * `from` is the first wanted element below the page. `height` is the page's height according to its parent, or 0 for
+   * a root.
+   */
   visit(page: PageId, from: number, height: number): void {
     const { tables, store, id } = this.#table;
     const key = dataKey(id, pageKey(page));
     if (tables.prefetch(key) !== undefined) return this.#noteMissing(height);
     const record = store.get(key);
-    // The reader reports that damage.
+    // A missing record is damage, which the reader will report.
     if (record === undefined) return;
     const { value } = decodeRecord(key, record);
     if (heightOf(value) > 0) return this.#visitBelow(page, value, from);
@@ -94,7 +101,7 @@ class Probe {
   }
 
   #visitBelow(page: PageId, bytes: Buffer, from: number): void {
-    // The next read may overwrite the bytes. Only leaves have a width of their own.
+    // Copy the bytes, which the next read may overwrite. The width argument matters only for leaves.
     const branch = pageIn(page, Buffer.from(bytes), 1);
     if (branch === undefined) return;
     const { items, height } = branch;

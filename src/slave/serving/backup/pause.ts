@@ -11,9 +11,9 @@
  * A write that was answered by another owner would be missing. So this slave must have the leases when the snapshot is opened:
  * until then, nobody else has answered (P4).
  *
- * The time of a pause is this slave's own. Nobody needs to end it, and one that begins during another ends with it, so no write
- * waits longer. Reads go on, but a connection's answers keep their order: at a gateway's link, reads come behind writes that wait.
- * It does not know who pauses, or why.
+ * This slave times a pause by its own clock, so nobody needs to end it. A pause that begins during another ends with
+ * it, so no write waits longer. Reads continue, but a connection's replies keep their order: on a gateway's link, reads
+ * queue behind waiting writes. This file does not know who pauses, or why.
  */
 import type { Partition } from '../../../common/ids.ts';
 import { after, FOREVER, type Instant, sooner } from '../../../common/time.ts';
@@ -21,7 +21,7 @@ import { checkpointSome } from '../../replication/checkpointer.ts';
 import { isAuthority } from '../../replication/replica.ts';
 import { type Pause, type PausedPart, replicasAmong, type SnapshotRequest, type State } from '../../state.ts';
 
-/** How long writes may wait. A client notices a second, and hardly this. */
+/** How long writes may be paused. Clients would notice a second, but hardly this. */
 export const PAUSE_MS = 200;
 
 /** Whether new writes must wait, whatever their partition. */
@@ -33,7 +33,7 @@ export function onSnapshotRequest(state: State, request: SnapshotRequest): void 
   else end(state, request.name);
 }
 
-/** The effect `paused` says what becomes of it. */
+/** Begins a pause. The `paused` effect reports its outcome. */
 function begin(state: State, name: string, partitions: readonly Partition[]): void {
   const { host, pauses } = state;
   const [other] = pauses.values();
@@ -70,7 +70,7 @@ export function isHeldNow({ host, pauses }: State, name: string, now: Instant): 
   return pause.parts.every(isStored) && isOwnerOf(pause.parts, now);
 }
 
-/** It was held, and the backup did not come in time. */
+/** The reason given if a pause was held, but expired before the backup took its snapshot. */
 export const TOO_SHORT = 'let its writes go on before all others had paused';
 
 function whyBroken(

@@ -4,7 +4,10 @@ import { after, type Instant } from '../../../common/time.ts';
 
 const PIECE_BYTES = 4 << 20;
 
-/** The log and the base backup of two archivers. One more replaces the oldest, whose archiver then asks again. */
+/**
+ * The maximum number of kept answers: the log and base backup of two archivers. One more evicts the oldest, whose
+ * archiver asks again.
+ */
 const KEPT_MAX = 4;
 const UNREAD_MS = 30_000;
 

@@ -9,7 +9,7 @@
  */
 import { after, type Instant, NEVER } from '../../../common/time.ts';
 
-/** For each millisecond that a page has taken. */
+/** The milliseconds of rest for each millisecond that a page has taken. */
 const REST_MS = 12;
 
 /** With fewer commands than this in a millisecond, rests would only make the backup longer. */

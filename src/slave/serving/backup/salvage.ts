@@ -22,13 +22,16 @@ import type { TableStore } from '../../../storage/table-store.ts';
 
 const ONE = { records: 1, bytes: 0 };
 
-/** So much is read at once, of the store and of a large collection. */
+/** The size of one read, from the store or from a large collection. */
 const SLICE = { records: 2_048, bytes: 1 << 20 };
 
 export class Salvage {
   readonly #store: TableStore;
   readonly #table: Table;
-  /** By their keys in the store: whether large collections have all their pages. Each stands for kilobytes on disk. */
+  /**
+   * Whether each large collection has all its pages, by store key. The map stays small: each entry stands for kilobytes
+   * on disk.
+   */
   readonly #verdicts = new Map<string, boolean>();
 
   constructor(store: TableStore, table: Table) {
@@ -49,7 +52,7 @@ export class Salvage {
     for (const record of this.#records(span)) if (this.#hasAllPages(record)) yield record;
   }
 
-  /** Both are in the order of the store. Where both have a key, the memtables know better. */
+  /** Merges the memtables and the store in store order. If both have a key, the memtables win. */
   *#records(span: Span): Iterable<StoredRecord> {
     const stored = this.#intact(span);
     let next = stored.next().value;
@@ -78,7 +81,7 @@ export class Salvage {
     return undefined;
   }
 
-  /** It is known before the first part is given out, since a reader cannot take a part back. */
+  /** Checks a whole collection before its first part is sent, since the reader cannot take a part back. */
   #hasAllPages(record: StoredRecord): boolean {
     const entry = decodeRecord(record.key, record.value);
     if (!isLargeEntry(entry)) return true;

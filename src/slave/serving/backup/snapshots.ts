@@ -54,11 +54,14 @@ import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';
 import { backupPageOf } from './backup-page.ts';
 
-/** The dumps of three machines, and a backup. */
+/** Enough snapshots for the dumps of three machines and one backup. */
 const SNAPSHOTS_MAX = 4;
-/** Nothing can take the place of one in the middle of a partition, so there must be time to read the largest one slowly. */
+/**
+ * A snapshot's maximum lifetime. It cannot be replaced mid-partition, so it must outlast a slow read of the largest
+ * partition.
+ */
 const LIFE_MS = 48 * 3_600_000;
-/** A reader that has left does not always say so. */
+/** A snapshot ends after this long without use, since a reader may leave without closing it. */
 const UNREAD_MS = 60_000;
 
 const BACKUP = /^[0-9a-f]{16}$/;
@@ -69,7 +72,7 @@ const tooMany = new Failure(
 );
 const nearlyFull = new Failure('ERR a slave has too little free disk space for a backup');
 
-/** A HOLD or a TAKE has failed. What follows says why, and begins with the name of this slave. */
+/** The first word of the reply to a failed HOLD or TAKE. This slave's name and the reason follow. */
 const NO = 'NO';
 
 const FILLED = new Simple('FILLED');
@@ -95,10 +98,10 @@ export interface SnapshotHost {
 /** A partition in a snapshot. */
 interface Part {
   readonly replica: Replica;
-  /** In which this slave owned it. */
+  /** The owner role that this slave had when the snapshot was opened. */
   readonly role: Replica['role'];
   readonly table: Table;
-  /** The end of its log when this slave was known to own it, and the time. */
+  /** The end of the log, and the time, when this slave was confirmed as the owner. */
   readonly seq: number;
   readonly time: Time;
   salvage?: Salvage;
@@ -111,7 +114,7 @@ interface Snapshot {
   readonly name: string;
   readonly backup: string;
   readonly link: object;
-  /** How many partitions it is to have. */
+  /** The number of partitions that were requested. */
   readonly size: number;
   readonly openedAt: Instant;
   usedAt: Instant;
@@ -121,10 +124,12 @@ interface Snapshot {
   stored: StoredSnapshot | undefined;
   /** The answer to HOLD, while it is owed. */
   held: ReturnType<Link['defer']> | undefined;
-  /** Why its pause is broken. */
+  /** Why the snapshot's pause was broken, if it was. */
   why: string | undefined;
   isExact: boolean;
-  /** The partitions for which the reader will take what is intact, and whether it was told that this is needed. */
+  /**
+   * The partitions that the reader is willing to salvage, and for each whether it was told that salvaging is needed.
+   */
   readonly salvaged: Map<Partition, boolean>;
 }
 
@@ -185,7 +190,7 @@ export class Snapshots {
     }
   }
 
-  /** This pause is held, or is broken: `why`. */
+  /** Reports that a snapshot's pause is held or, if `why` is given, broken. */
   paused(name: string, why: string | undefined): void {
     const snapshot = this.#open.get(name);
     if (snapshot === undefined) return;
@@ -198,7 +203,7 @@ export class Snapshots {
     return new Simple(`${NO} ${this.#host.state.host.self.slave} ${why}`);
   }
 
-  /** It also shows that the reader is still there, while that waits for its output. */
+  /** Answers REST, which also keeps the snapshot alive while the reader waits for its output. */
   #rest(name: string): Reply {
     const now = this.#host.now();
     const snapshot = this.#open.get(name);
@@ -216,14 +221,14 @@ export class Snapshots {
     if (this.#host.state.host.damage !== undefined) return this.#refusalOf([...parts.values()]);
     const isReady = this.#checkpointAll(parts);
     const replicas = Array.from(parts.values(), ({ replica }) => replica);
-    // What was handed over since then could still be read here, but not held.
+    // A partition that was handed over since OPEN could still be read here, but its writes cannot be paused.
     if (parts.size < size || !replicas.every(isOpen)) return GONE;
     // The pause is of use only with leases, so they are renewed before it begins.
     this.#host.tellUse(now);
     return isReady && replicas.every((replica) => isAuthority(replica, now)) ? FILLED : WAIT;
   }
 
-  /** The answer comes within the time of a pause. */
+  /** Handles HOLD. The reply comes within `PAUSE_MS`. */
   #hold(link: Link, name: string): Reply | 'later' {
     const snapshot = this.#open.get(name);
     if (snapshot?.parts === undefined || snapshot.held !== undefined || snapshot.isExact) return GONE;
@@ -232,7 +237,7 @@ export class Snapshots {
     return 'later';
   }
 
-  /** If the answer is lost, it may be asked for again. */
+  /** Handles TAKE, which may be repeated if its reply is lost. */
   #takeHeld(name: string): Reply {
     const snapshot = this.#open.get(name);
     if (snapshot?.parts === undefined) return GONE;
@@ -287,7 +292,10 @@ export class Snapshots {
     return Buffer.from(name);
   }
 
-  /** Words go to the owner of a partition. So if all of them have a new configuration, CLOSE may have gone elsewhere. */
+  /**
+   * Ends snapshots whose partitions have all been reconfigured. Commands go to the owner, so their CLOSE may have gone
+   * elsewhere.
+   */
   #endTransferred(): void {
     const { replicas } = this.#host.state;
     for (const { name, parts } of this.#open.values()) {
@@ -337,7 +345,7 @@ export class Snapshots {
     return page ?? this.#refusalOf([part], snapshot.salvaged.has(partition));
   }
 
-  /** To be said before the first READ of the partition. If damage is found after it, the snapshot is GONE. */
+  /** Handles SALVAGE, which must precede the partition's first READ. If damage is found later, READ answers GONE. */
   #salvage(partition: Partition, name: string): Reply {
     const { state } = this.#host;
     const replica = state.replicas[partition];
@@ -355,7 +363,7 @@ export class Snapshots {
     return backupPageOf({ store, id: part.table.id, check: undefined, databases, ...asked }, from);
   }
 
-  /** Of a damaged slave. After GONE, the reader begins again at the next owner, or salvages. */
+  /** The reply of a damaged slave. After GONE, the reader starts over at the next owner, or salvages. */
   #refusalOf(parts: readonly Part[], maySalvage = false): Reply {
     const { state } = this.#host;
     const last = parts.find(({ replica }) => !isReplaceable(state, replica));
@@ -399,7 +407,7 @@ export function placeIn(
 const isCheckpointed = ({ table, seq }: Part): boolean =>
   !table.hasLeftovers && table.checkpointed.seq >= seq;
 
-/** Its table was wiped, or another owner decides what becomes of the end of its log. */
+/** Whether a part is unusable: its table was wiped, or another owner now decides the fate of the end of its log. */
 function isVoid(part: Part): boolean {
   const { replica, table, seq } = part;
   const isElsewhere = replica.role.kind !== 'owner' || replica.log.end.seq < seq;

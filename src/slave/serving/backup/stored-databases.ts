@@ -23,14 +23,14 @@ export class StoredDatabases {
   #withKeys: readonly number[] | undefined;
   #catalog: readonly (readonly Buffer[])[] | undefined;
 
-  /** `map`: if it is known otherwise. */
+  /** Unless `map` is given, it is read from the store. */
   constructor(store: Store, id: TableId, map = mapIn(store, id)) {
     this.#store = store;
     this.#id = id;
     this.map = map;
   }
 
-  /** Those above this one that have keys, in order, as clients select them. */
+  /** The non-empty databases above `database`, in order, by the numbers that clients select. */
   above(database: number): readonly number[] {
     this.#withKeys ??= visibleSpans(this.#id)
       .flatMap((span) => this.#within(span))

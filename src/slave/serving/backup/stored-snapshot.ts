@@ -13,7 +13,7 @@ import { StoredDatabases } from './stored-databases.ts';
 import type { LongSnapshot, TableStore } from '../../../storage/table-store.ts';
 import { backupPageOf } from './backup-page.ts';
 
-/** Some of the page is made. It is to be asked for again without a pause, or writers could add keys faster than it passes them. */
+/** The page is partly built. The reader must ask again at once, or writers could add keys faster than it skips them. */
 const AGAIN = new Simple('AGAIN');
 
 export interface Asked extends Pick<StoredPart, 'database' | 'time'> {
@@ -27,9 +27,9 @@ export class StoredSnapshot {
   readonly #cold = new ColdRanges();
   readonly #pageMisses = new Misses();
   readonly #databases = new Map<TableId, StoredDatabases>();
-  /** Those of the tables at its moment. */
+  /** The table ids at the time of the snapshot. */
   readonly #ids: ReadonlyMap<Partition, TableId>;
-  /** Then the next attempt goes on from there, but only with the same limit. */
+  /** Whether the last read was interrupted. The next attempt resumes it, but only if it uses the same limit. */
   #wasInterrupted = false;
 
   constructor(tables: TableStore, parts: Iterable<{ readonly replica: Replica }>) {
@@ -50,7 +50,7 @@ export class StoredSnapshot {
       this.#wasInterrupted ? limit : this.#cold.limitFor(this.#tables, span, limit, now);
     const tables = this.#tables;
     const isAwaited: StoredPart['isAwaited'] = (next) =>
-      // WAIT would give up what an interrupted range has got through.
+      // WAIT would discard the progress of an interrupted range read.
       !this.#wasInterrupted &&
       this.#pageMisses.shouldReturn(tables.isCold && lacksPages({ tables, store, id }, next), now);
     const read = (): Reply => {
@@ -71,7 +71,7 @@ export class StoredSnapshot {
   }
 }
 
-/** Of a store whose snapshots cost no more with time. */
+/** Adapts an ordinary snapshot, for a store whose snapshots do not get costlier with age. */
 function lasting(tables: TableStore): LongSnapshot {
   const snapshot = tables.snapshot();
   return {

@@ -1,7 +1,9 @@
 /**
- * `PIAZZA FLUSH partition [database [swaps]]`: empties a partition with one log entry, however many keys it has. The reply is 1, or 0 if the
- * keys must be deleted one by one, because they are many, another database has some too, and theirs cannot be discarded. It is 2, and
- * nothing is done, if `swaps` is not the checksum of the map of databases, or -1 where none are swapped.
+ * `PIAZZA FLUSH partition [database [swaps]]` empties a partition with one log entry, however many keys it has.
+ *
+ * The reply is 1 on success. It is 0 if the keys must be deleted one by one, because there are many, another database
+ * also has keys, and the database cannot be discarded. It is 2, and nothing is done, if `swaps` does not match: `swaps`
+ * is the checksum of the database map, or -1 if no databases are swapped.
  */
 import { databaseOf, DATABASES_MAX, isHidden, type Partition } from '../../../common/ids.ts';
 import { supports } from '../../../common/feature-version.ts';
@@ -38,10 +40,10 @@ export function flushWriteIn(state: State, [index, word, swaps]: readonly Buffer
 
 const FLUSH = [Buffer.from('flush')];
 
-/** So little is not worth a new table. */
+/** Up to this much data is deleted key by key, which is cheaper than a new table. */
 const FEW = { records: PAGE_KEYS, bytes: 1 << 20 };
 
-/** `database` undefined: all. */
+/** The write that flushes `database`, or all databases if that is undefined. */
 export const flushWrite = (
   state: State,
   partition: Partition,
@@ -55,7 +57,7 @@ export const flushWrite = (
   grows: false,
 });
 
-/** The same, but a single partition takes no new table for a few keys. */
+/** Like `flushWrite`, but with a single partition a few keys are deleted without starting a new table. */
 export function emptyingWrite(
   state: State,
   { partition, database, swaps }: Omit<FlushQuestion, 'kind'>,

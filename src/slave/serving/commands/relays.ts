@@ -7,7 +7,7 @@ import type { Listener, Message } from '../../../redis/pubsub/channels.ts';
 import { messageOf, weightOf, wordsOf } from '../../../redis/pubsub/relayed.ts';
 
 export class Relays {
-  /** With whether the gateway is of the release before. */
+  /** The relay links, each with whether its gateway is of the previous release. */
   readonly #links = new Map<Listener, boolean>();
   #earlier = 0;
 
@@ -16,7 +16,7 @@ export class Relays {
     return this.#earlier > 0;
   }
 
-  /** `words`: what follows the greeting. The release before says nothing more. */
+  /** `words` is what follows the greeting. A gateway of the previous release sends none. */
   opened(link: Listener, words: readonly Buffer[]): void {
     this.closed(link);
     this.#links.set(link, words.length === 0);
@@ -28,7 +28,7 @@ export class Relays {
     this.#links.delete(link);
   }
 
-  /** The gateway that leads tells the other slaves. */
+  /** Sends a message to the gateways. The leader's gateway forwards it to the other slaves. */
   send(message: Message): void {
     const bytes = encodeReply(wordsOf(message), 2);
     for (const link of this.#links.keys()) link.push(bytes);

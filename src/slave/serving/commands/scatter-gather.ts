@@ -31,16 +31,16 @@ import type { State } from '../../state.ts';
 interface Looking extends ScatterGatherDeps {
   readonly cold: ColdCommands;
   readonly scatterGather: ScatterGather;
-  /** Only KEYS gives the answer of one moment. */
+  /** Set only for KEYS, the only one of these commands whose reply must reflect a single moment. */
   readonly keys: WantedKeys | undefined;
-  /** From its first wait on. */
+  /** Set once a KEYS has had to wait for the disk. */
   readonly listing?: KeysListing | undefined;
-  /** How often it has begun again. */
+  /** The number of times that the command has started over. */
   readonly restarts: number;
   answer(reply: Reply): void;
 }
 
-/** A KEYS that has begun again so often is refused, since moves, flushes or swaps might never let it end. */
+/** KEYS is refused after this many restarts, since moves, flushes or swaps might never let it finish. */
 const RESTARTS_MAX = 8;
 
 const restless = fault(
@@ -124,7 +124,7 @@ interface ScatterGatherDeps {
   readonly state: State;
   readonly data: DataCommands;
   now(): Instant;
-  /** When it was asked. */
+  /** When the command asked the other members to confirm ownership. */
   readonly since: Instant;
 }
 

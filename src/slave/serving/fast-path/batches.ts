@@ -10,7 +10,10 @@ import { Wave, WAVE_WRITES_MAX, type WaveOptions, type Writer } from '../../../c
 import type { State } from '../../state.ts';
 import type { Request } from '../request.ts';
 
-/** Where a commit takes longer, as between regions, several entries should be under way. */
+/**
+ * The longest wait for an open entry. Where commits take longer, as between regions, several entries should be in
+ * flight.
+ */
 const HELD_MS_MAX = 4;
 
 type Take = () => { readonly kind: 'requests'; readonly requests: readonly Request[] } | undefined;
@@ -38,7 +41,7 @@ export class Batches {
     this.#wave = options && new Wave(options, () => this.#feed(false));
   }
 
-  /** `writer` is that of its client. If it is given for a write, `answered` must follow. */
+  /** `writer` belongs to the request's client. If it is given for a write, a call of `answered` must follow. */
   add(request: Request, writer?: Writer): void {
     this.#gathered.push(request);
     const isWrite = writer !== undefined && request.run.kind === 'write';
@@ -63,7 +66,7 @@ export class Batches {
     this.#wave?.answered(writer, now);
   }
 
-  /** Returns those that are not fed yet, and forgets them. */
+  /** Removes and returns the requests that have not been fed to the state machine yet. */
   take(): readonly Request[] {
     const requests = this.#gathered;
     this.#gathered = [];

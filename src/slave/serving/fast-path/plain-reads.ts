@@ -41,7 +41,7 @@ const MGET = ascii('mget');
 const EXISTS = ascii('exists');
 const PING = ascii('ping');
 
-/** Where they are in the registry, and among the figures. */
+/** The indexes of these commands in the command table and in the statistics. */
 const AT = { get: placeOf([GET]), mget: placeOf([MGET]), exists: placeOf([EXISTS]), ping: placeOf([PING]) };
 
 const PONG = ascii('+PONG\r\n');
@@ -53,7 +53,7 @@ const NULL3 = ascii('_\r\n');
 export class PlainReads {
   readonly #host: DataHost;
   readonly #state: State;
-  /** What is taken back is counted twice. That happens only when a lease has just run out. */
+  /** Command statistics. A retracted reply is counted twice, which happens only when a lease has just expired. */
   readonly #figures: CommandFigures;
   /** Which command was answered last, and which is being answered. */
   #last = AT.get;
@@ -65,7 +65,7 @@ export class PlainReads {
   readonly #words = new WordsInPlace();
   /** The slot of the current command's keys. */
   #slot: Slot | undefined;
-  /** Of their partition. */
+  /** The key usage statistics of the current command's partition. */
   #uses: KeyUses | undefined;
   #partitions = 1;
   #now: Instant = instant(0);
@@ -86,7 +86,7 @@ export class PlainReads {
   /** Answers commands until one is not plain. Returns how many it has answered. */
   answer(input: Input, output: Output, protocol: 2 | 3): number {
     const { view, host } = this.#state;
-    // Elsewhere a read may have to ask other members first.
+    // In protocols with strong reads at followers, a read may have to ask other members first.
     if (view === undefined || host.protocol.strongReads !== undefined) return 0;
     this.#partitions = view.settings.partitions;
     this.#nothing = protocol === 3 ? NULL3 : NULL2;
@@ -177,7 +177,7 @@ export class PlainReads {
     return next;
   }
 
-  /** Whether the entry says that the key is there. It is counted. */
+  /** Whether the cache entry says that the key exists. Counts a hit or a miss. */
   #hasFound(entry: number): boolean {
     const { host } = this.#state;
     const isFound = !host.cache.isAbsent(entry);
@@ -221,7 +221,9 @@ export class PlainReads {
     }
   }
 
-  /** The replica that answers for the slot. Undefined: this slave may not, or an earlier key has another slot. */
+  /**
+   * The replica that answers for the slot. Undefined if this slave may not answer, or an earlier key has another slot.
+   */
   #replicaFor(slot: Slot): Replica | undefined {
     this.#slot ??= slot;
     const replica = this.#state.replicas[partitionOf(slot, this.#partitions)];

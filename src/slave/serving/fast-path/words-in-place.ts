@@ -1,10 +1,10 @@
 /**
- * Reads the words of a command where they lie, without making anything of them.
+ * Finds the words of a command in the input buffer, without allocating anything.
  *
  *     *2 ⏎ $3 ⏎ GET ⏎ $5 ⏎ color ⏎
  *     count     word       word
  *
- * It knows only what is usual. Whatever is not, such as a long number, is left to the parser (`redis/protocol`).
+ * Only the common case is handled. Anything else, such as a long number, is left to the parser (`redis/protocol`).
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Input } from '../../../common/wire/in-place.ts';
@@ -32,13 +32,13 @@ export class WordsInPlace {
     this.#end = end;
   }
 
-  /** How many words the command at this offset has. `from` is then where the first one is. 0: there is something else. */
+  /** The word count of the command at `at`, or 0 for unusual input. Sets `from` to the offset of the first word. */
   count(at: number): number {
     this.from = this.#header(at, STAR);
     return this.from === 0 ? 0 : this.#number;
   }
 
-  /** Reads the word at this offset, and returns the offset after it. 0: there is something else, or less than a word. */
+  /** Reads the word at `at`, and returns the offset after it, or 0 for unusual or incomplete input. */
   word(at: number): number {
     const { bytes } = this;
     const from = this.#header(at, DOLLAR);
@@ -59,8 +59,8 @@ export class WordsInPlace {
   }
 
   /**
-   * Reads a sign, a number from 1 to 9,999 and a line end, and returns the offset after them. 0: there is something
-   * else.
+   * Reads a type byte, a number from 1 to 9,999 and a line end. Returns the offset after them, or 0 for any other
+   * input.
    */
   #header(at: number, sign: number): number {
     const { bytes } = this;

@@ -55,7 +55,8 @@ export function batchWrite(state: State, words: readonly Buffer[]): ClientComman
 function apply(state: State, batch: Batch, writeSet: WriteSet): Reply {
   const { move } = state;
   const { id, from, to, pieces } = batch;
-  // One that changes nothing reads the applied offset, and waits for the writes before it. That is needed at every stage.
+  // A batch with `from` equal to `to` only reads the applied offset after earlier writes, and is allowed at every
+  // stage.
   if (move?.id !== id || (from !== to && !TAKES_BATCHES.includes(move.stage)))
     return new Failure(`ERR ${mismatchText(move, id)}`);
   writeSet.isFromSource = true;
@@ -91,7 +92,7 @@ function flushIn([first, second]: readonly Unchecked[]): { readonly database?: n
 
 const appliedOffsetKey = ({ source }: Batch): Key => keyElsewhere(APPLIED_OFFSETS, key(source));
 
-/** That of an earlier move does not count. */
+/** The applied offset for the batch's source. An offset from an earlier move counts as 0. */
 function appliedOffsetOf(writeSet: WriteSet, batch: Batch): number {
   const [id, appliedOffset] =
     writeSet.get(appliedOffsetKey(batch))?.value.toString('latin1').split(' ') ?? [];
@@ -112,7 +113,10 @@ function runAll(writeSet: WriteSet, commands: readonly Unchecked[], holdsAll: bo
 const isOnKeys = (spec: CommandSpec): boolean =>
   (spec.kind === 'write' || spec.kind === 'read') && (!isScript(spec) || spec.name === 'eval');
 
-/** A script that has ended with an error at its source has kept what it wrote before. So it does here, unless it meets a limit. */
+/**
+ * A script that failed at the source kept its earlier writes. So its error is ignored here too, unless it hit a limit
+ * of Piazza.
+ */
 const ofScript = (reply: Reply): Reply =>
   reply instanceof Failure && /LIMIT|CROSSSLOT|NOSPACE|compiling|[Uu]nknown .*command/.test(reply.text)
     ? reply
@@ -129,7 +133,7 @@ function run(writeSet: WriteSet, { args, database }: Unchecked, holdsAll: boolea
     const reply = runPart(writeSet, { spec, args, database });
     return isScript(spec) ? ofScript(reply) : reply;
   } catch (error) {
-    // Too much is the fault of all commands together.
+    // `TOO_MUCH` concerns the whole batch, not this command.
     if (!(error instanceof Refusal) || error === TOO_MUCH) throw error;
     return error.failure;
   }

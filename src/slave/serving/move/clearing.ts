@@ -39,7 +39,7 @@ function clear(state: State, { id, partition }: Pick<Batch, 'id' | 'partition'>,
   return clearSome(state, partition, writeSet);
 }
 
-/** Returns how many keys it has deleted. `database`: left out for all. */
+/** Deletes some keys of `database`, or of all databases if it is omitted. Returns the number deleted. */
 export function clearSome(
   state: State,
   partition: Partition,
@@ -65,7 +65,7 @@ export function clearSome(
   return deleted;
 }
 
-/** Also those that have expired, and those of batches that are not committed yet. Some may be deleted already. */
+/** Yields the keys to clear, including expired and uncommitted keys. Some may already be deleted. */
 function* keysOf(state: State, replica: Replica, only: number | undefined): Iterable<Key> {
   for (const [key] of replica.prepared)
     if (only === undefined ? !isHidden(key) : databaseOf(key) === only) yield key;

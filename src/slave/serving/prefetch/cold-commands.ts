@@ -18,27 +18,32 @@ import { type ReadingCommand, readingCommandOf } from './cold-keys.ts';
 import { type Scan, scanOf } from './cold-scans.ts';
 import type { Prefetch } from '../../../storage/table-store.ts';
 
-/** Well below the timeout of a request, since a gateway's link may be what waits. */
+/**
+ * The longest wait for the disk. It is well below the request timeout, since the waiting client may be a gateway's
+ * link.
+ */
 export const WAIT_MS_MAX = 1_000;
 
-/** For so long keys are looked for in one turn, and so many of a client are on their way at most. */
+/** The time spent on prefetching per turn, and the maximum number of prefetches in flight per client. */
 const SLICE_MS = 1;
 const OPEN_KEYS_MAX = 128;
 
-/** So many clients go on in one turn, and the others in the next: a client whose keys are in memory waits for all of them. */
+/**
+ * The maximum number of clients resumed per turn, since a client whose keys are in memory must wait for all of them.
+ */
 const RELEASED_MAX = 4;
 
-/** An SSD answers sooner than the shortest timer. For so long after something has happened, each turn looks. */
+/** How long after any activity each turn polls for pages. An SSD answers sooner than the shortest timer fires. */
 const SPIN_MS = 0.3;
 
 export interface ColdHost extends Pick<Clock, 'now' | 'after'> {
   isCold(): boolean;
   /** Undefined if the key can be read without the disk. */
   prefetch(key: Key): Prefetch | undefined;
-  /** The same for the pages of its collections. */
+  /** Like `prefetch`, for the pages of a command's collections. */
   prefetchPages(command: ReadingCommand): Prefetch | undefined;
   prefetchScan(scan: Scan): Prefetch | undefined;
-  /** The same for what a count of keys looks up. */
+  /** Like `prefetch`, for the records that a count of keys looks up. */
   prefetchCounts(): Prefetch | undefined;
   /** Whether a write looks at the value that it replaces. */
   readsReplaced(): boolean;
@@ -49,7 +54,7 @@ export interface ColdHost extends Pick<Clock, 'now' | 'after'> {
 type Waiter = Pick<ColdClient, 'isClosing' | 'letGo'>;
 
 interface Wait {
-  /** Those that were not looked for yet, the last one first. */
+  /** What is still to be prefetched, in reverse order. */
   readonly keys: (Key | ReadingCommand | Scan)[];
   open: Prefetch[];
   readonly until: Instant;
@@ -78,7 +83,7 @@ export class ColdCommands {
     return isHeld;
   }
 
-  /** Lets the waiter go when these have arrived. */
+  /** Resumes the waiter when the prefetches in `open` are done. */
   awaitAll(waiter: Waiter, open: Prefetch[]): void {
     const now = this.#host.now();
     this.#waits.set(waiter, { keys: [], open, until: after(now, WAIT_MS_MAX) });
@@ -112,7 +117,7 @@ export class ColdCommands {
     return true;
   }
 
-  /** Returns whether all keys are there. */
+  /** Starts more prefetches. Returns whether all keys are in memory. */
   #advance(wait: Wait): boolean {
     const host = this.#host;
     const open = (wait.open = wait.open.filter((one) => !one.isDone()));

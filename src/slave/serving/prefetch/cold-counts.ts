@@ -10,7 +10,10 @@ import type { Prefetch } from '../../../storage/table-store.ts';
 
 const COUNTING = ['dbsize', 'flushall', 'flushdb', 'flush', 'databases'];
 
-/** Also in the words of a gateway: `PIAZZA DATABASES`, `PIAZZA FLUSH`, and `PIAZZA IN database …`. */
+/**
+ * Whether a command counts keys. This includes a gateway's `PIAZZA DATABASES`, `PIAZZA FLUSH` and `PIAZZA IN database
+ * …`.
+ */
 export function isCounting(words: readonly Buffer[]): boolean {
   const [name = EMPTY, next = EMPTY] = words;
   if (!isWord(name, 'piazza')) return COUNTING.some((word) => isWord(name, word));
@@ -18,7 +21,7 @@ export function isCounting(words: readonly Buffer[]): boolean {
   return COUNTING.some((word) => isWord(command, word));
 }
 
-/** One pass over what is not counted now. Under writes, to wait for none to be left would never end. */
+/** Makes one pass over the keys that are uncounted now. Under writes, waiting until none is left would never end. */
 export function prefetchCounts(state: State): Prefetch | undefined {
   const { host } = state;
   const replicas = replicasOf(state).filter(isUncounted);

@@ -14,7 +14,7 @@ import type { Prefetch } from '../../../storage/table-store.ts';
 
 const OVERWRITING: ReadonlySet<string> = new Set(['mset', 'setex', 'psetex']);
 
-/** Only the checkpoint reads what it replaces, in its own thread. */
+/** Whether a command overwrites without reading. Only the checkpoint reads the old value, in its own thread. */
 function overwrites({ name }: CommandSpec, args: readonly Buffer[]): boolean {
   if (name !== 'set') return OVERWRITING.has(name);
   const [option = EMPTY] = args.slice(3, 4);
@@ -55,7 +55,9 @@ export const carriedOf = (
 const isCarried = ([name = EMPTY, word = EMPTY]: readonly Buffer[]): boolean =>
   isWord(name, 'piazza') && isWord(word, 'in');
 
-/** It does under `maxmemory`, and while it does not know which keys have pages. */
+/**
+ * Whether writes read the values that they replace: under `maxmemory`, and while it is unknown which keys have pages.
+ */
 export const readsReplaced = ({ share, replicas }: State): boolean =>
   share !== undefined || replicas.some((replica) => replica?.table.paged.isUnknown === true);
 

@@ -20,20 +20,22 @@ import { runInPart } from '../long-answers.ts';
 import type { ReadingCommand } from './cold-keys.ts';
 import type { Prefetch } from '../../../storage/table-store.ts';
 
-/** A dry run is repeated for each page that it waits for. So it takes no long command, and reads only so many records. */
+/**
+ * Limits on a dry run's command length and record reads, because the run is repeated for each page that it waits for.
+ */
 const WORDS_MAX = 256;
 const RECORDS_MAX = 128;
 
 const STOP = new Refusal(new Failure('ERR the dry run is over'));
 
-/** The real run would choose other elements, and other ids for new pages. */
+/** Stops a dry run that needs randomness: the real run would choose other elements, and other ids for new pages. */
 const NO_CHANCE: Prng = {
   next() {
     throw STOP;
   },
 };
 
-/** Undefined if it has no pages to wait for, or is a script. */
+/** Returns undefined if the command has no pages to wait for, or is a script. */
 export function prefetchPages(state: State, command: ReadingCommand): Prefetch | undefined {
   const { spec, args, keys } = command;
   const run = runOf(spec);
@@ -42,7 +44,7 @@ export function prefetchPages(state: State, command: ReadingCommand): Prefetch |
     return undefined;
   const replica = state.view && state.replicas[partitionOf(slotOf(first), state.view.settings.partitions)];
   if (replica === undefined || !keys.some((key) => mayHavePages(replica, key))) return undefined;
-  // It will be refused with CROSSSLOT.
+  // The command will be refused with CROSSSLOT.
   if (slotOfKeys(keys, state.view?.settings.partitions ?? 1) instanceof Failure) return undefined;
   let awaited = dryRun(state, replica, command, run);
   return (
@@ -64,7 +66,7 @@ function dryRun(
   { args, keys, database }: ReadingCommand,
   run: Run,
 ): Prefetch | undefined {
-  // Any other may have a collection without its pages.
+  // A replica that is not in sync may have a collection without its pages.
   if (!isOpen(replica) && !isCaughtUp(replica)) return undefined;
   const { partition, table } = replica;
   const { now, wall, tables } = state.host;
@@ -76,7 +78,7 @@ function dryRun(
     if (awaited !== undefined || (left -= 1) < 0) throw STOP;
   };
   readView.dryRun = { random: NO_CHANCE, beforeFind };
-  const reading = { partition, slot: slotOf(keys[0] as Key), keys, args, run }; // It has a key.
+  const reading = { partition, slot: slotOf(keys[0] as Key), keys, args, run }; // `keys` is not empty.
   unlessBroken(state.host, table, () => runInPart(state, new WriteSet(readView, database), reading));
   return awaited;
 }

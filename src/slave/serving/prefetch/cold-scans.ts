@@ -1,4 +1,6 @@
-/** Which pages of the store a page of a scan is going to read, also in the words of a gateway. A wrong guess costs only time. */
+/**
+ * Prefetches the store pages that a page of a scan will read, including gateways' scans. A wrong guess costs only time.
+ */
 import { Failure } from '../../../common/reply.ts';
 import { keyAbove } from '../../../common/store/ordered-store.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -35,13 +37,13 @@ export function scanOf(words: readonly Buffer[], selected: number): Scan | undef
 const nameOf = ([name = EMPTY, word = EMPTY]: readonly Buffer[]): Scan['name'] | undefined =>
   isWord(name, 'piazza') ? NAMES.find((one) => isWord(word, one)) : undefined;
 
-/** Undefined if it can be read without the disk, or will be refused. */
+/** Returns undefined if the scan needs no disk read, or will be refused. */
 export function prefetchScan(state: State, scan: Scan): Prefetch | undefined {
   const page = pageAskedBy(state, scan);
   return page instanceof Failure ? undefined : prefetchPage(state, page);
 }
 
-/** Undefined if it can be read without the disk, or is not this slave's. */
+/** Returns undefined if the page needs no disk read, or this slave does not own its partition. */
 export function prefetchPage(state: State, page: Page | KeysPage): Prefetch | undefined {
   const replica = state.replicas[page.partition];
   const database = replica?.table.databaseMap?.stored(page.database);
