@@ -28,7 +28,7 @@ function fail(error: unknown): void {
   end(messageOf(error));
 }
 
-/** If it cannot be sent, the channel has closed, which ends this process. */
+/** A failed send is ignored: the channel has then closed, which ends this process. */
 const answer = (value: number | 'done'): void => void process.send?.(value, () => undefined);
 
 async function startOne(): Promise<number> {

@@ -1,4 +1,7 @@
-/** What a test's process tells its supervisor. That answers with the port when it is ready, and once more for each order. */
+/**
+ * What a test's process tells its supervisor. The supervisor answers with the port when it is ready, and once more for
+ * each order.
+ */
 
 /** The only loopback address that macOS has. */
 export const HOST = '127.0.0.1';
@@ -7,7 +10,7 @@ export const HOST = '127.0.0.1';
 export interface Plan {
   readonly machines: 1 | 3;
   readonly args: readonly string[];
-  /** It does not exist yet. */
+  /** The servers' directory, which the supervisor creates. */
   readonly dir: string;
 }
 

@@ -12,7 +12,7 @@ import { masterPortAt, pass } from './probes.ts';
 import { TcpProxy } from './proxy.ts';
 import { placesAbove, WAIT_MS_MAX, type ServerLocation, type Server, type Servers } from './servers.ts';
 
-/** All ports stay below 32,768, where those begin that systems give to outgoing connections. */
+/** All ports stay below 32,768, where the ephemeral ports for outgoing connections begin. */
 const FIRST_PORT = 20_000;
 const BLOCKS = 275;
 const BLOCK_PORTS = 10;
@@ -66,7 +66,7 @@ export class Cluster {
     return this.#masterWhen('/safez');
   }
 
-  /** Waits until all living machines pass this probe, and name the same one of them. */
+  /** Waits until all living machines pass this probe, and agree on a living master. */
   async #masterWhen(probe: string): Promise<ServerLocation> {
     const living = [...this.#alive.keys()];
     for (const end = performance.now() + WAIT_MS_MAX; ; await pause(LOOK_MS)) {

@@ -16,11 +16,11 @@ export const WAIT_MS_MAX = 60_000;
 /** Where test suites take all processors, a server that stalls makes commands wait instead of fail. */
 const DEFAULTS = ['--request-timeout', `${WAIT_MS_MAX}`, '--save', ''];
 
-/** So much of the end of a log is kept, to explain a failure. */
+/** The length of the log tail that is kept to explain a failure. */
 const LOG_CHARACTERS_MAX = 2_000;
 
 export interface ServerLocation {
-  /** Of its directory. */
+  /** The name of the server's directory. */
   readonly name: string;
   /** For each port, 0 lets the system choose. */
   readonly port: number;
@@ -60,7 +60,7 @@ export class Servers {
     this.#onCrash = onCrash;
   }
 
-  /** `all`: the machines of its cluster, if there are several. */
+  /** `all` lists the machines of the server's cluster, if there are several. */
   start(place: ServerLocation, all?: readonly ServerLocation[]): Server {
     if (this.#isClosed) throw new Error('Piazza was stopped');
     const server = spawnServer(this.#argsOf(place, all), this.#onCrash);
@@ -81,7 +81,7 @@ export class Servers {
     return this.reset([]);
   }
 
-  /** Of an option that is given twice, the last one counts. */
+  /** Later options override earlier ones: first the defaults, then the test's options, then the fixed ones. */
   #argsOf(
     { name, port, sentinelPort, httpPort }: ServerLocation,
     all: readonly ServerLocation[] | undefined,

@@ -63,12 +63,12 @@ export async function startPiazza({ machines = 1, args = [] }: StartOptions = {}
 const environment = (): NodeJS.ProcessEnv =>
   Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(PIAZZA_|NODE_OPTIONS$)/.test(name)));
 
-/** It keeps this process alive only while somebody waits for it. */
+/** A handle on the supervisor process. It keeps this process alive only while a call is pending. */
 class Supervisor {
   readonly #child: ChildProcess;
-  /** Why it has failed; undefined after an orderly end. */
+  /** Resolves with the reason why the supervisor failed, or with undefined after an orderly exit. */
   readonly #ended: Promise<string | undefined>;
-  /** It answers in order. */
+  /** The pending calls, which the supervisor answers in order. */
   readonly #waiting: ((answer: unknown) => void)[] = [];
   #holds = 0;
 
@@ -83,7 +83,7 @@ class Supervisor {
     this.#ended = endOf(this.#child, plan.dir);
   }
 
-  /** Without an order, that of the start. */
+  /** Sends an order, and resolves with its answer. Without an order, waits for the answer to the start. */
   async answer(order?: string): Promise<unknown> {
     const answered = new Promise((resolve) => this.#waiting.push(resolve));
     // If the order cannot be sent, the supervisor has ended, and its end says why.
@@ -119,7 +119,7 @@ async function endOf(child: ChildProcess, dir: string): Promise<string | undefin
       new Promise((resolve, reject) => child.once('exit', resolve).on('error', reject)),
     ]);
     if (child.signalCode === null) return child.exitCode === 0 ? undefined : said.trim();
-    // Its servers are ending by themselves, and may still write.
+    // The killed supervisor's servers are exiting by themselves, and may still write.
     await rm(dir, { recursive: true, force: true, maxRetries: 5 });
     return `the supervisor of Piazza was ended by ${child.signalCode}`;
   } catch (error) {
