@@ -31,7 +31,7 @@ const BUDGET = 2_048;
 const SEARCH_COST = 8;
 const PAGE_COST = 2;
 
-/** So many records are read from the disk at once. */
+/** The maximum number of records prefetched from disk at once. */
 const AWAITED_MAX = 128;
 
 /** How often keys are looked for while the sweep keeps up. */
@@ -95,7 +95,10 @@ function dueAmong(state: State, replicas: readonly Replica[]): readonly Replica[
   return owned;
 }
 
-/** Whether its last removal is not committed yet. Its table would name the same keys again. The log may have been cut since. */
+/**
+ * Whether a partition's last removal is uncommitted, so that its table would list the same keys again. The log may have
+ * been cut since.
+ */
 const isRemoving = ({ sweep }: State, { partition, committed, log, prepared }: Replica): boolean =>
   prepared.hasFlush || committed < Math.min(sweep.logged.get(partition) ?? 0, log.end.seq);
 
@@ -104,7 +107,7 @@ const inTurn = (replicas: readonly Replica[], last: number): readonly Replica[] 
   ...replicas.filter(({ partition }) => partition <= last),
 ];
 
-/** Returns how much of the budget that takes. */
+/** Removes a partition's expired and discarded keys. Returns the budget used. */
 function removeFrom(state: State, batch: WriteBatch, replica: Replica, budget: number): number {
   const cost = removeExpired(state, batch, replica, budget);
   if (!hasDiscarded(replica)) return cost;
@@ -118,7 +121,7 @@ function removeExpired(state: State, batch: WriteBatch, replica: Replica, budget
   const due = expiredKeys(host.tables, replica.table, dueBefore(state, stampNow(replica, host)), budget);
   const all = removesPagesOnly(state) ? due.filter(isAbandoned) : due;
   const keys = inMemory(host.tables, replica.table, all);
-  // The next sweep follows soon, and takes those that have arrived by then.
+  // Keys still on disk use up the budget, so that the next sweep follows soon and takes those that have been read.
   const awaitedCost = keys.length < all.length ? budget : 0;
   if (keys.length === 0) return awaitedCost;
   const pendingEntry = batch.pendingEntry(replica);
@@ -143,7 +146,7 @@ function removeExpired(state: State, batch: WriteBatch, replica: Replica, budget
   return Math.max(cost, awaitedCost);
 }
 
-/** Those that can be removed without the disk. It begins to read some of the others. */
+/** The keys that can be removed without a disk read. Starts to prefetch some of the others. */
 function inMemory(store: TableStore, table: Table, keys: readonly Key[]): readonly Key[] {
   if (!store.isCold) return keys;
   const found: Key[] = [];

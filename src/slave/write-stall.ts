@@ -15,10 +15,16 @@ import { BEHIND_BYTES } from './tables/commit-watch.ts';
 /** In a large store, each key of a checkpoint may cost a page. */
 const PAGE_BYTES = 4_096;
 
-/** So much may pass a checkpoint of any size. Otherwise one value of 128 MiB would stop all writers until it is in the tables. */
+/**
+ * This many bytes may be written alongside a checkpoint of any size. Otherwise one 128 MiB value would stall all
+ * writers until it is stored.
+ */
 const LITTLE_BYTES = 4 << 20;
 
-/** Those behind checkpoints that are under way. A learner has flow control instead, which leaves other partitions alone. */
+/**
+ * The number of keys that wait behind running checkpoints. Learners have flow control instead, which leaves other
+ * partitions alone.
+ */
 export function waitingKeysOf(replicas: readonly Replica[], host: Host): number {
   if (takesManyKeys(host.tables, host.limits)) return 0;
   return replicas
@@ -29,7 +35,7 @@ export function waitingKeysOf(replicas: readonly Replica[], host: Host): number 
 export const hasTooManyKeys = (host: Host, keys = host.waitingKeys): boolean =>
   keys >= scaledToMemory(host.limits.waitingKeys);
 
-/** Whether its next checkpoint would be too large if it grew further. */
+/** Whether the replica's next checkpoint would be too large if its memtable grew further. */
 export const hasFullMemtable = ({ table }: Replica, host: Host): boolean =>
   hasTooManyKeys(host, table.memtables.active.size) && !takesManyKeys(host.tables, host.limits);
 
@@ -53,8 +59,8 @@ function isLittleWaiting(state: State): boolean {
 }
 
 /**
- * As how many bytes to write a stall counts until the next checkpoint is done (`commit-watch.ts`). 0: there is none. Commits that pass
- * a large checkpoint share the disk with it, so it counts for them, too.
+ * The bytes that the disk is assumed to write before a stall ends (`commit-watch.ts`), or 0 if checkpoints keep up.
+ * This also applies to commits that run alongside a large checkpoint, since they share the disk with it.
  */
 export function stallBytesOf(state: State): number {
   if (!areCheckpointsBehind(state)) return 0;

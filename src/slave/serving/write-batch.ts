@@ -41,9 +41,9 @@ export interface PendingEntry {
   readonly replica: Replica;
   /** The uncommitted writes, on top of the committed data. Writes are evaluated on this. */
   readonly readView: PartitionReadView;
-  /** The last one on each key: an entry is applied as a whole, so nobody could see the others. */
+  /** The last effect on each key. An entry is applied atomically, so earlier effects could never be seen. */
   effects: KeyMap<Effect> | undefined;
-  /** What some of these keys held before the entry, so that it can have patches. */
+  /** The values that some keys had before this entry, from which patches are computed. */
   bases: KeyMap<Buffer> | undefined;
   bytes: number;
   /** Whether anything is to be logged: effects, or what a client's numbered write was answered. */
@@ -54,14 +54,14 @@ export interface PendingEntry {
 
 export class WriteBatch {
   readonly kept: KeptAnswers;
-  /** Undefined: there is no `maxmemory`. */
+  /** Undefined if there is no `maxmemory`. */
   eviction: { makeRoom(replica: Replica): 'room' | 'later' | 'full' } | undefined = undefined;
   /** The size of the replies that blocked readers of gateways were served with. */
   deliveredReadBytes = 0;
   readonly #state: State;
   readonly #pendingEntries = new Map<Replica, PendingEntry>();
   readonly #proposals: Proposal[] = [];
-  /** What this step logs, with the turns before this one. */
+  /** The bytes that this step logs, including its earlier batches. */
   #bytes: number;
 
   constructor(state: State) {
@@ -174,7 +174,7 @@ export class WriteBatch {
     return true;
   }
 
-  /** The expired keys that it has met. During a move in they stay (T2). */
+  /** The expired keys that a command has met, and that may be removed. During a move in they stay (T2). */
   #removable({ expired: met }: WriteSet): readonly Key[] {
     return met.length > 0 && keepsExpired(this.#state.move) ? [] : met;
   }
@@ -187,7 +187,7 @@ export class WriteBatch {
 
   #put(pendingEntry: PendingEntry, effect: Effect, seq: number): void {
     noteProgress();
-    // An effect that puts a value is that value.
+    // A put effect doubles as the stored value.
     this.#state.share?.note(pendingEntry.replica, effect.key, effect.kind === 'put' ? effect : undefined);
     const effects = (pendingEntry.effects ??= pendingEntry.replica.prepared.effectsAt(seq));
     const replaced = effects.get(effect.key);
@@ -221,7 +221,7 @@ export class WriteBatch {
     }
   }
 
-  /** The entry gets so many more bytes. */
+  /** Adds `bytes` to the size of the entry and of the batch. */
   count(pendingEntry: PendingEntry, bytes: number): void {
     pendingEntry.bytes += bytes;
     this.#bytes += bytes;
@@ -288,7 +288,7 @@ const changesBy = (
 ): readonly KeyChange[] =>
   writeSet.changes ?? writeSet.databaseMap.selectedChanges(given ?? changesOf(args, writeSet.effects));
 
-/** These keys may have something for blocked clients. */
+/** Notes that these keys may now have data for blocked clients. */
 export function noteReady(
   { ready, host }: State,
   replica: Replica,
@@ -300,7 +300,7 @@ export function noteReady(
   if (!ready.has(replica)) ready.set(replica, at);
 }
 
-/** The keys at which a command may serve blocked clients. `removals`: of the expired keys that it has met. */
+/** The keys at which a command may serve blocked clients. `removals` deletes the expired keys that it has met. */
 export function wokenBy(
   replica: Replica,
   writeSet: WriteSet,
@@ -340,7 +340,10 @@ const beginsWithFlush = (effects: readonly Effect[]): boolean => effects[0]?.key
 
 const putsTimes = (effect: Effect): boolean => effect.kind === 'put' && isTimed(effect);
 
-/** What a key holds, at least if that has pages or times. Most writes replace neither, and need not look into the store. */
+/**
+ * A key's current value, at least if it has pages or expiring fields. Most writes replace neither, and need no store
+ * read.
+ */
 const entryBefore = (
   { readView, replica: { prepared, table } }: PendingEntry,
   key: Key,
@@ -366,7 +369,10 @@ function withHiddenEffects(
   ];
 }
 
-/** The usual case: its key has no times, and the same pages as before, or none. */
+/**
+ * Whether an effect leaves hidden keys alone, as most do: its key has no expiring fields, and the same pages as before,
+ * or none.
+ */
 function keepsHiddenKeys(effect: Effect, pendingEntry: PendingEntry): boolean {
   noteProgress();
   if (isHidden(effect.key)) return true;
@@ -375,7 +381,7 @@ function keepsHiddenKeys(effect: Effect, pendingEntry: PendingEntry): boolean {
   return !(before && isTimed(before)) && !(after && isTimed(after)) && haveSameRoots(before, after);
 }
 
-/** Notes which pages nothing leads to any more: of what was there before, or is new, and has no key now. */
+/** Marks as abandoned the page trees, old or newly created, that no key refers to after these effects. */
 function abandonedBy(
   effects: readonly Effect[],
   planted: readonly PageId[],

@@ -24,7 +24,7 @@ import type { StoredValue } from './record.ts';
 import { RecordCache } from './record-cache.ts';
 import type { Table } from './tables.ts';
 
-/** Memory is taken only as it is used. */
+/** The ring's maximum size. Memory is taken only as it is used. */
 const RING_BYTES = 64 << 20;
 const FIRST_BYTES = 4 << 20;
 
@@ -62,7 +62,7 @@ export const NONE = -1;
 export class AnswerCache {
   readonly records: RecordCache;
   readonly #ring: Buffer;
-  /** The same memory, for the heads. */
+  /** Views of the ring's memory, for the entries' headers. */
   readonly #words: Uint32Array;
   readonly #times: Float64Array;
   readonly #index: Uint32Array;
@@ -76,7 +76,9 @@ export class AnswerCache {
   #made = 0;
   #returned = 0;
 
-  /** `bytes`: a power of two, and more than the largest entry. Records get half as much again. */
+  /**
+   * `bytes` must be a power of two, and larger than the largest entry. The record cache gets an additional `bytes / 2`.
+   */
   constructor(bytes = scaledToMemory(RING_BYTES)) {
     this.records = new RecordCache(bytes / 2);
     this.#ring = Buffer.alloc(bytes);
@@ -95,13 +97,13 @@ export class AnswerCache {
     return place === NONE ? NONE : (this.#index[place + 2] as number); // Every place has four words.
   }
 
-  /** A key that one table does not have may be in another. */
+  /** Whether the entry belongs to this table. A key that one table lacks may be in another. */
   isOf(entry: number, { cacheTag, partition }: Table): boolean {
     return this.#words[entry / 4] === cacheTag && this.#homeOf(entry) >>> 16 === partition;
   }
 
   slotOf(entry: number): Slot {
-    return (this.#homeOf(entry) & 0xffff) as Slot; // It was written as one.
+    return (this.#homeOf(entry) & 0xffff) as Slot; // `keep` wrote a slot here.
   }
 
   /** The stamp at which the value expires; 0: never. */
@@ -125,10 +127,10 @@ export class AnswerCache {
     return this.#answerBytes(entry) === 0;
   }
 
-  /** Does the same as `lookup`. */
+  /** A cached `lookup`. */
   read(store: OrderedStore, table: Table, name: Key): StoredValue | undefined {
     if (!isRemembered(name)) return this.records.read(store, table, name);
-    // What was just written is likely to be written again.
+    // Do not cache a key that was just written: it is likely to be written again.
     const held = table.memtables.get(name);
     if (held !== undefined) return held.stored;
     const length = putText(this.#name, 0, name);
@@ -139,7 +141,7 @@ export class AnswerCache {
     return stored;
   }
 
-  /** Makes an entry for what `lookup` has found, and returns it. NONE: the value is too large, or no string. */
+  /** Caches a result of `lookup`, and returns the entry. Returns NONE if the value is too large, or not a string. */
   keep({ cacheTag, partition }: Table, name: Key, stored: StoredValue | undefined): number {
     if (stored !== undefined && (stored.isCollection || stored.value.length > VALUE_BYTES_MAX)) return NONE;
     const entry = this.#room();
@@ -164,18 +166,19 @@ export class AnswerCache {
     this.forgetAt(this.#name, 0, putText(this.#name, 0, name));
   }
 
-  /** The same for the key that is between these offsets. */
+  /** Like `forget`, for a key given as a byte range. */
   forgetAt(bytes: Buffer, from: number, to: number): void {
     if (this.#lap === 1 && this.#end === 0) return;
     if (to - from > SHORT_KEY_BYTES_MAX) return;
     const hash = fnv1aOfBytes(bytes, from, to);
     const bucket = this.#bucketOf(hash);
-    // Also if its entry is overwritten: a larger ring would not have it either.
+    // Also clear places whose entry was overwritten. The key must not count as returned: a larger ring would not have
+    // it either.
     for (let place = bucket; place < bucket + BUCKET_WORDS; place += PLACE_WORDS)
       if (this.#index[place] === hash) this.#index[place + 1] = 0;
   }
 
-  /** Where there is room for any entry. */
+  /** The offset for the next entry. Grows or wraps the ring unless an entry of any size fits. */
   #room(): number {
     if (this.#end + ENTRY_BYTES_MAX <= this.#usableBytes) return this.#end;
     const isTooSmall = this.#returned > RETURNED_SHARE_MAX * this.#made;
@@ -188,7 +191,7 @@ export class AnswerCache {
     return this.#end;
   }
 
-  /** Enters it in the index, in the place of the oldest entry of its bucket or of its own key's last one. */
+  /** Adds an entry to the index, replacing its key's previous entry or else the oldest in its bucket. */
   #note(entry: number, from: number, to: number): void {
     const index = this.#index;
     const hash = fnv1aOfBytes(this.#ring, from, to);
@@ -209,7 +212,7 @@ export class AnswerCache {
     index[chosen + 2] = entry;
   }
 
-  /** How many bytes were written since. */
+  /** The number of bytes written to the ring since this place's entry. */
   #ageOf(place: number): number {
     const lap = this.#index[place + 1] ?? 0;
     const entry = this.#index[place + 2] ?? 0;

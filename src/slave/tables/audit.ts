@@ -48,7 +48,7 @@ export interface Counted {
 
 export type AllCounted = ReadonlyMap<TableId, Counted>;
 
-/** A damaged record is left out, so its table lacks one. */
+/** Audits all tables. A damaged record is not counted, so its table will not match its sum. */
 export class StoreAudit implements Audit {
   readonly #tables = new Map<TableId, TableAudit>();
 
@@ -71,7 +71,7 @@ export class StoreAudit implements Audit {
 
 type Sum = Pick<Counted, 'count' | 'digest'>;
 
-/** @throws BrokenStore if they differ. */
+/** @throws BrokenStore if the records found do not match the table's sum. */
 export function checkSum(partition: Partition, found: Sum, sum: Sum): void {
   if (found.count === sum.count && found.digest === sum.digest) return;
   throw new BrokenStore(

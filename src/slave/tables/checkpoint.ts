@@ -38,15 +38,17 @@ function isForThread(store: TableStore, { size, bytes }: Memtable, limits: Limit
 
 export class Checkpoint {
   readonly table: Table;
-  /** To be committed when it is complete. */
+  /** The changes to commit once the checkpoint is complete. */
   readonly changes: TableChange[] = [];
-  /** What it has met in the store. Then it must not be committed. */
+  /** Damage found in the store. If set, the checkpoint must not be committed. */
   damage: BrokenStore | undefined;
-  /** Then the store has nothing of this table, and is not asked. */
+  /** Whether this is the table's first checkpoint, so that there is nothing to read from the store. */
   readonly isFirst: boolean;
   readonly #store: TableStore;
   readonly #limits: Limits;
-  /** It is told of the changes. One that begins later has passed nothing before this checkpoint is over. */
+  /**
+   * The scrub pass to correct for these changes. A pass that begins later reads nothing until this checkpoint is over.
+   */
   readonly #scrub: TableScrub | undefined;
   readonly #frozen: Memtable;
   readonly #plan: Plan;
@@ -90,7 +92,7 @@ export class Checkpoint {
     return this.changes.length > 0;
   }
 
-  /** Does the work of about so many keys, and returns how many of them it has not needed. To be called until it is complete. */
+  /** Does the work of about `keys` keys, and returns the unused budget. Call it until `isComplete`. */
   advance(keys = Infinity): number {
     const left = this.#packSome(keys);
     if (this.#packed < this.#frozen.size) return left;
@@ -147,11 +149,11 @@ export class Checkpoint {
       keys: frozen.size,
       bytes: buffersOf(this.#plan).reduce((all, { length }) => all + length, 0),
       mayChange: (storeKey) => mayBelongTo(storeKey, id, isChanged),
-      onResult: (result) => void (memtables.merged = result as Difference), // It is that of `Merge`.
+      onResult: (result) => void (memtables.merged = result as Difference), // The result of `Merge`.
     };
   }
 
-  /** Its changes are durable in the store. */
+  /** Call once the checkpoint's changes are durable in the store. */
   finish(): void {
     const { table } = this;
     const { merged } = table.memtables;

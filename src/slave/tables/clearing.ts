@@ -30,7 +30,7 @@ const spansOf = (id: TableId): readonly Span[] => [
   spanOf(sumKey(id)),
 ];
 
-/** All of it, as one commit. */
+/** The changes that delete a whole table in one commit. */
 export const deletionsOf = (id: TableId): readonly Change[] =>
   spansOf(id).map((span) => ({ kind: 'delete-range', ...span }));
 
@@ -51,7 +51,7 @@ export const clearingJob = (
   bytes: 0,
   isAlone: true,
   mayChange: (key) => isOfTable(key, id),
-  onResult: (result) => onResult(result as Slice), // It is that of `Clearing`.
+  onResult: (result) => onResult(result as Slice), // The result of `Clearing`.
 });
 
 export class Clearing implements Work {

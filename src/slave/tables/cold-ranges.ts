@@ -4,11 +4,14 @@ import type { Instant } from '../../common/time.ts';
 import type { Span } from '../log/store-layout.ts';
 import type { TableStore } from '../../storage/table-store.ts';
 
-/** After both it waits for the disk after all, since a small cache may drop pages before they are read. */
+/**
+ * Once both limits are exceeded, the reader blocks on the disk, since a small cache may drop pages before they are
+ * read.
+ */
 const MISSES_MAX = 16;
 const MISSING_MS_MAX = 3_000;
 
-/** Counts how often in a row a reader has come in vain. */
+/** Counts how often in a row a reader has found its pages missing from memory. */
 export class Misses {
   #misses: { count: number; readonly since: Instant } | undefined;
 
@@ -29,7 +32,10 @@ export class Misses {
 export class ColdRanges {
   readonly #misses = new Misses();
 
-  /** The limit, cut to what is in memory. Undefined: nothing is yet, so the reader should come again. */
+  /**
+   * The limit, reduced to what is in memory. Returns undefined if nothing is there yet, and the reader should try
+   * later.
+   */
   limitFor(store: TableStore, { from, to }: Span, limit: RangeLimit, now: Instant): RangeLimit | undefined {
     const cached = store.prefetchRange(from, to, limit) ?? limit.records;
     if (this.#misses.shouldReturn(cached === 0, now)) return undefined;

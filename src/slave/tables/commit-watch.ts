@@ -15,18 +15,18 @@ import type { TableChange } from '../../storage/table-store.ts';
 /** A disk that writes less than this (16 MiB a second) does not work. */
 export const BYTES_PER_MS_MIN = 16 * 1_024;
 
-/** With less, a write is on all disks within the usual timeout of a request. */
+/** A commit below this size reaches all disks within the usual request timeout. */
 const LARGE_BYTES = 32 << 20;
 
-/** With so much on its way to the store, commits of the log wait for the tables. */
+/** With this many bytes on their way to the table store, log commits stall. */
 export const BEHIND_BYTES = 128 << 20;
 
-/** A change of a key takes the store as long as so many bytes. That matters only in checkpoints with many more than usual. */
+/** The cost of changing one key, in bytes written. It counts only for keys beyond the usual numbers below. */
 const CHANGE_BYTES = 1_024;
 const USUAL_CHANGES = 16_384;
 const USUAL_JOB_KEYS = 150_000;
 
-/** A checkpoint that makes progress is waited for so long. Requests wait longer (B2). */
+/** The longest wait for a checkpoint that is making progress. Requests wait longer (B2). */
 const PROGRESS_MS_MAX = 60_000;
 
 export class CommitWatch {
@@ -84,7 +84,7 @@ export class CommitWatch {
     return this.#since.length > 0 && this.#bytesAhead >= scaledToMemory(BEHIND_BYTES);
   }
 
-  /** For the operator of a slave that `isHung`. */
+  /** The message for the operator when `isHung` is true. */
   hangText(now: Instant): string {
     const waitedMs = Math.round(now - (this.#since.at(0) ?? now));
     return `a commit has waited ${waitedMs} ms for the disk, which has ${bytesText(this.#bytesAhead)} to write`;
@@ -100,7 +100,7 @@ export class CommitWatch {
   }
 }
 
-/** What the watch is told of a commit. */
+/** The cost of a commit in bytes, for `CommitWatch`. */
 export function costOf(changes: readonly TableChange[]): number {
   const [first] = changes;
   const unusual = first?.kind === 'job' ? first.keys - USUAL_JOB_KEYS : changes.length - USUAL_CHANGES;

@@ -2,8 +2,8 @@
  * Which keys of a table have expired. Those that were written lately are not in the store yet, and some live for less time
  * than they need to get there.
  *
- * A key that was removed stays in the store's index until the next checkpoint. The table notes how far the index has only keys that the
- * memtables know better, so that they are passed once.
+ * A removed key stays in the store's expiry index until the next checkpoint. The table remembers up to where the
+ * memtables supersede all keys of the index, so that those are skipped only once.
  */
 import type { Key } from '../../common/ids.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
@@ -11,14 +11,14 @@ import type { Stamp } from '../../common/time.ts';
 import { expiredSpans, expirySpans, instantOfExpiry, keyOfExpiry, type Span } from '../log/store-layout.ts';
 import type { Table } from './tables.ts';
 
-/** No key of this table expires before. */
+/** A lower bound on the earliest expiry time in the table. */
 export const nextExpiryOf = ({ count, heldExpiry, nextExpiry }: Table): number =>
   count === 0 ? heldExpiry : Math.min(heldExpiry, nextExpiry ?? 0);
 
 /** What a key costs of a budget: 1, and more for a long one. */
 export const costOfKey = ({ length }: Key): number => 1 + (length >> 9);
 
-/** Keys that have expired by `now`, until they cost so much. */
+/** Keys that have expired by `now`, up to a total cost of `budget`. */
 export function expiredKeys(store: OrderedStore, table: Table, now: Stamp, budget: number): readonly Key[] {
   const found = { keys: [], left: budget };
   findHeld(table, now, found);
@@ -28,7 +28,7 @@ export function expiredKeys(store: OrderedStore, table: Table, now: Stamp, budge
 
 interface ExpiredKeys {
   readonly keys: Key[];
-  /** Of the budget. */
+  /** The remaining budget. */
   left: number;
 }
 
@@ -64,7 +64,7 @@ function findStored(store: OrderedStore, table: Table, now: Stamp, found: Expire
   table.nextExpiry = Math.min(...next.map(({ key }) => instantOfExpiry(key)));
 }
 
-/** The earliest first. Returns up to where the memtables have all keys of the span. */
+/** Collects a span's keys, earliest first. Returns the position before which the memtables supersede all of them. */
 function findIn(store: OrderedStore, { memtables }: Table, span: Span, found: ExpiredKeys): Buffer {
   const before = found.keys.length;
   let from = span.from;
@@ -85,5 +85,5 @@ function findIn(store: OrderedStore, { memtables }: Table, span: Span, found: Ex
   return passed;
 }
 
-/** So many entries of the index are read at once, also if fewer keys are wanted: they may all be passed. */
+/** The minimum number of index entries per read, even if fewer keys are wanted, since all may be superseded. */
 const READ_MIN = 64;

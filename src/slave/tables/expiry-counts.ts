@@ -14,7 +14,7 @@ import { heldIn } from './memtables.ts';
 import { expiryOf, keyOfRecord } from './record.ts';
 import { storedRange, sumsOf, type Table } from './tables.ts';
 
-/** Of one look at all tables. Reading 4 kB of a record counts as one more read. */
+/** The budget for one pass over all tables. Every 4 kB of a record counts as one more read. */
 export interface ReadBudget {
   reads: number;
   samples: number;
@@ -22,7 +22,7 @@ export interface ReadBudget {
 
 const BYTES_A_READ = 4_096;
 
-/** The first entries of the index of what expires. If these are not all, they are the earliest, and no fair sample. */
+/** The sample from the start of the expiry index. If the index is longer, the sample is biased towards early expiry. */
 const INDEX_SAMPLE = { records: 256, bytes: 1 << 18 };
 const RECORD_SAMPLE = { records: 64, bytes: 1 << 18 };
 
@@ -47,7 +47,7 @@ function meanIn(means: Map<number, Mean>, database: number): Mean {
 }
 
 export class ExpiryCounts {
-  /** By stored database. */
+  /** The number of expiring keys, by stored database number. */
   readonly #counts = new Map<number, number>();
   readonly #held = new Map<number, Mean>();
   readonly #sampled = new Map<number, Mean>();
@@ -66,7 +66,7 @@ export class ExpiryCounts {
     return this.#counts.get(database) ?? 0;
   }
 
-  /** Undefined if it has seen no key that expires. */
+  /** The mean expiry time, or undefined if no expiring key was seen. */
   meanOf(database: number): number | undefined {
     const all = new Mean();
     const held = this.#held.get(database) ?? all;
@@ -77,7 +77,7 @@ export class ExpiryCounts {
     return all.value;
   }
 
-  /** The databases that have such keys. */
+  /** The databases that have expiring keys. */
   get databases(): readonly number[] {
     return [...this.#counts.keys()].filter(
       (database) => database < DATABASES_MAX && this.countOf(database) > 0,
@@ -91,7 +91,7 @@ export class ExpiryCounts {
     this.addStored(table);
   }
 
-  /** As of its last checkpoint, which costs much less. @throws BrokenStore */
+  /** Adds a table as of its last checkpoint, which is much cheaper than `add`. @throws BrokenStore */
   addStored(table: Table): void {
     const { expiring, elsewhere } = sumsOf(table);
     this.#note(0, expiring);
@@ -116,7 +116,7 @@ export class ExpiryCounts {
       if (expiresAt > 0) meanIn(this.#held, database).add(expiresAt);
       const before = known[row] ?? this.#didExpire(table, memtable, memtable.keyAt(row), mayStoredExpire);
       if (before !== undefined && row === known.length) known.push(before);
-      // A key that is written again is mostly written in the same way.
+      // If the old value is unknown, guess: a key is usually rewritten in the same way.
       this.#note(
         database,
         Number(expiresAt > 0) - Number(before ?? (expiresAt > 0 || memtable.isDeletedAt(row))),
@@ -124,7 +124,7 @@ export class ExpiryCounts {
     }
   }
 
-  /** Undefined: the key was there, and it costs too much to say more. */
+  /** Whether a key had a time to live before this memtable. Undefined if finding out would exceed the read budget. */
   #didExpire(table: Table, memtable: Memtable, name: Key, mayStoredExpire: boolean): boolean | undefined {
     const { frozen } = table.memtables;
     const held = memtable === frozen ? undefined : heldIn(frozen, name);
@@ -153,7 +153,10 @@ export class ExpiryCounts {
     }
   }
 
-  /** Records lie in the order of a hash. Where few keys expire, it may meet none, and the sample of the index stays. */
+  /**
+   * Takes an unbiased sample from the records, which are in hash order. If none of them expires, the index sample
+   * stays.
+   */
   #sampleRecords(table: Table): void {
     for (const [database, count] of this.#counts) {
       if (count <= 0 || database >= DATABASES_MAX || this.#budget.samples <= 0) continue;

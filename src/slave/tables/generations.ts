@@ -18,7 +18,10 @@ export function afterWipe(table: Table, at: Position, hasGenerations: boolean): 
   return { ...next, incarnation: table.incarnation + 1 };
 }
 
-/** `seq`: of the entry that flushes it. Until its first checkpoint, the WAL is kept from the last one of the old table. */
+/**
+ * The table after the flush in entry `seq`. Until its first checkpoint, the WAL is kept from the old table's last
+ * checkpoint.
+ */
 export function afterFlush(table: Table, seq: number): Table {
   const { applied, checkpointed, stamp, dedupTable, hasPages, isDamaged } = table;
   const exactFrom = Math.max(table.exactFrom, seq);
@@ -44,7 +47,10 @@ function successorOf(table: Table, hasGenerations: boolean): Table {
 
 const hasLeftovers = ({ leftovers }: Table, id: TableId): boolean => leftovers.some((one) => one.id === id);
 
-/** One without records, or else the one that is cleared soonest. The last one is needed until the next is stored. */
+/**
+ * The next table's id: a free id, or else the soonest to be cleared. The newest old table is needed until its successor
+ * is stored.
+ */
 function bestIdOf(table: Table): TableId {
   const free = tableIdsOf(table.partition).find((id) => !hasLeftovers(table, id));
   return free ?? table.leftovers.slice(0, -1).sort((a, b) => a.records - b.records)[0]?.id ?? table.id;

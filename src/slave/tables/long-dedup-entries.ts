@@ -13,7 +13,7 @@ import { DedupChanges, ID_BYTES, type Lines, type WriterId } from '../log/dedup-
 import type { DedupTable } from '../log/dedup-table.ts';
 import { type Span, sumKey, type TableId, partitionOfTable } from '../log/store-layout.ts';
 
-/** The version of each that the store has, or gets with the checkpoint that is under way. */
+/** The version of each long dedup entry that the store has, or gets with the current checkpoint. */
 export type StoredDedupEntries = ReadonlyMap<WriterId, string>;
 
 /** As much of a table as matters here. */
@@ -34,7 +34,7 @@ export const longDedupEntriesSpan = (id: TableId): Span => ({
   to: keyOf(id, '\xff'.repeat(ID_BYTES + 1)),
 });
 
-/** A learner may hear of earlier answers later. */
+/** The version includes the number of answers, because a learner may receive older answers later. */
 const versionOf = ({ start, done, numbers }: Lines): string => `${start} ${done} ${numbers.length}`;
 
 const versionsOf = (dedupEntries: readonly Lines[]): StoredDedupEntries =>

@@ -11,7 +11,7 @@ import { codeOf } from '../log/database-codes.ts';
 import { dataKey, dataSpan, type Span, type TableId } from '../log/store-layout.ts';
 import type { Memtable } from './memtable.ts';
 
-/** So many neighbouring slots are one group. */
+/** The number of neighbouring slots in one group. */
 const GROUP_SLOTS = 16;
 
 /** A key in the store has up to two numbers of this range behind its partition. */
@@ -23,7 +23,7 @@ interface Group {
   sorted: SortedMap<number> | undefined;
 }
 
-/** It grows with the place in the store (`store-layout.ts`). */
+/** The group number of a key. It rises with the key's position in the store (`store-layout.ts`). */
 const groupOf = (first: number, second: number): number =>
   Math.floor((first < SLOTS ? first : first * NUMBERS + second) / GROUP_SLOTS);
 
@@ -31,9 +31,9 @@ export class MemtableOrder {
   readonly #memtable: Memtable;
   readonly #id: TableId;
   readonly #groups = new Map<number, Group>();
-  /** Those of all groups, rising. */
+  /** The numbers of all groups, in ascending order. */
   #numbers = new Float64Array(0);
-  /** So many rows are in a group. */
+  /** The number of rows that have been assigned to groups. */
   #grouped = 0;
 
   constructor(memtable: Memtable, id: TableId) {
@@ -87,7 +87,7 @@ export class MemtableOrder {
     return groupOf(numberAt(all.from.length), numberAt(all.from.length + 2));
   }
 
-  /** Where the numbers begin that are not below this one. */
+  /** The index of the first group number that is at least `number`. */
   #firstFrom(number: number): number {
     let low = 0;
     let high = this.#numbers.length;

@@ -52,7 +52,7 @@ export const LOST = Buffer.alloc(0);
 // eslint-disable-next-line no-restricted-syntax -- It is set once, before the first step.
 let seed = 0;
 
-/** Without a secret seed, a client could choose keys that collide. Only the first one counts. */
+/** Sets the secret hash seed, without which a client could choose colliding keys. Only the first call counts. */
 export function seedMemtables(random: number): void {
   seed ||= random | 0;
 }
@@ -60,7 +60,7 @@ export function seedMemtables(random: number): void {
 /** Where the name and the value of a row are. */
 export type Row = Omit<Written, 'key'>;
 
-/** Shows a memtable as it was: it had so many rows, and these have been replaced since. */
+/** A snapshot of a memtable: its row count at the time, and the old versions of the rows replaced since. */
 export interface Pin {
   readonly size: number;
   readonly replaced: Map<number, Row>;
@@ -85,11 +85,11 @@ function unlessLost(bytes: Buffer): Buffer {
 
 export class Memtable {
   size = 0;
-  /** What its keys and their last values take. */
+  /** The memory that the keys and their latest values take. */
   bytes = 0;
   /** The rows of keys that clients never see. */
   readonly hidden: number[] = [];
-  /** How many more keys there are for the first `counted` rows, and which part of that is not in database 0. */
+  /** The net number of keys that the first `counted` rows add, and the part of it outside database 0. */
   added = 0;
   readonly addedElsewhere = new DatabaseCounts();
   counted = 0;
@@ -98,7 +98,7 @@ export class Memtable {
   #rows = new Int32Array(ROW_WORDS * ROWS_AT_FIRST);
   #expiries = new Float64Array(ROWS_AT_FIRST);
   readonly #buffers: Buffer[] = [];
-  /** The last of them that several rows may point into. */
+  /** The index of the latest buffer that several rows may share. */
   #shared = 0;
   #pins: readonly Pin[] = [];
 
@@ -112,7 +112,7 @@ export class Memtable {
     this.#pins = this.#pins.filter((other) => other !== pin);
   }
 
-  /** Returns what it had of the key before. */
+  /** Stores a write, and returns what the memtable held for its key before. */
   put(written: Row): 'nothing' | 'collection' | 'other' {
     const { database, nameBuffer, keyFrom, keyTo, isDeleted } = written;
     if (this.size === this.#expiries.length) this.#grow();
@@ -140,7 +140,7 @@ export class Memtable {
     }
   }
 
-  /** Whether it has the key of that row of another one. */
+  /** Whether this memtable has the key of a row of `other`. */
   hasKeyOf(other: Memtable, row: number): boolean {
     return this.size > 0 && this.#index[this.#placeOf(other.#word(row, HASH), other.at(row)) + 1] !== 0;
   }
@@ -180,12 +180,12 @@ export class Memtable {
     return (this.#word(row, ABOUT) & KIND_BITS) === DELETED;
   }
 
-  /** 0: never. */
+  /** The row's expiry time, or 0 if it has none. */
   expiryAt(row: number): number {
     return this.#expiries[row] as number;
   }
 
-  /** Undefined: deleted. @throws BrokenStore if it is lost. */
+  /** The row's value, or undefined if the key is deleted. @throws BrokenStore if the value is lost. */
   storedAt(row: number): StoredValue | undefined {
     const kind = this.#word(row, ABOUT) & KIND_BITS;
     if (kind === DELETED) return undefined;
@@ -198,7 +198,7 @@ export class Memtable {
     return Array.from({ length: Math.min(countMax, this.size - row) }, (_, at) => this.keyAt(row + at));
   }
 
-  /** Counts up to so many more rows. `wasThere`: whether the key existed before this memtable, which never changes. */
+  /** Counts up to `rows` more rows. `wasThere` says whether a key existed before this memtable, which never changes. */
   count(rows: number, wasThere: (key: Key) => boolean): void {
     for (const end = Math.min(this.size, this.counted + rows); this.counted < end; this.counted += 1) {
       noteProgress();
@@ -240,7 +240,8 @@ export class Memtable {
   #dropValue(row: number): void {
     for (const { size, replaced } of this.#pins)
       if (row < size && !replaced.has(row)) replaced.set(row, this.at(row));
-    // A value that begins its buffer is not in the log, and no other row has it. A key that is patched often would pile them up.
+    // Release a value at offset 0, which has its own buffer outside the log. A frequently patched key would pile these
+    // up.
     if (this.#word(row, VALUE_FROM) === 0) this.#buffers[this.#word(row, VALUE_BUFFER)] = EMPTY;
   }
 

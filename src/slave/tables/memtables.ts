@@ -11,7 +11,7 @@ import { MemtableOrder } from './memtable-order.ts';
 import type { Difference } from './merge.ts';
 import type { StoredValue } from './record.ts';
 
-/** A look at one row. It is made for a reader, and not kept. */
+/** A temporary view of one row, created for a reader. */
 export class Held {
   readonly #memtable: Memtable;
   readonly #row: number;
@@ -25,7 +25,7 @@ export class Held {
     return this.#memtable.keyAt(this.#row);
   }
 
-  /** Undefined: deleted. */
+  /** Undefined if the key is deleted. */
   get stored(): StoredValue | undefined {
     return this.#memtable.storedAt(this.#row);
   }
@@ -38,7 +38,7 @@ export class Held {
     return this.#memtable.at(this.#row).buffer === LOST;
   }
 
-  /** 0: never. */
+  /** 0 if the key never expires. */
   get expiresAt(): number {
     return this.#memtable.expiryAt(this.#row);
   }
@@ -52,7 +52,7 @@ export function heldIn(memtable: Memtable | undefined, key: Key): Held | undefin
 export class Memtables {
   active = new Memtable();
   frozen: Memtable | undefined = undefined;
-  /** What the frozen one changes in the table's sums. It is known before the store can show any of it. */
+  /** How the frozen memtable changes the table's sums. It is known before the store can show any of the changes. */
   merged: Difference | undefined = undefined;
   readonly #id: TableId;
   #activeOrder: MemtableOrder | undefined;
@@ -62,7 +62,7 @@ export class Memtables {
     this.#id = id;
   }
 
-  /** A key that both have counts twice. */
+  /** A key that is in both memtables counts twice. */
   get size(): number {
     return this.active.size + (this.frozen?.size ?? 0);
   }
@@ -71,7 +71,7 @@ export class Memtables {
     return this.active.bytes + (this.frozen?.bytes ?? 0);
   }
 
-  /** Those whose difference to the table's sums is not known, the older first. */
+  /** The memtables whose effect on the table's sums is not known yet, the older first. */
   get unmerged(): readonly Memtable[] {
     return this.frozen === undefined || this.merged !== undefined
       ? [this.active]
@@ -91,7 +91,7 @@ export class Memtables {
     return this.frozen;
   }
 
-  /** The store has what the frozen one has. */
+  /** Call once the store has the frozen memtable's contents. */
   dropFrozen(): void {
     this.frozen = this.#frozenOrder = this.merged = undefined;
   }
@@ -117,7 +117,9 @@ export class Memtables {
     for (const memtable of this.#both) for (const row of memtable.hidden) yield new Held(memtable, row);
   }
 
-  /** Shows the keys that have expired until `take` returns false. Returns the earliest time of all, if it has seen all. */
+  /**
+   * Passes expired keys to `take` until it returns false. If all keys were visited, returns the earliest expiry time.
+   */
   findExpired(now: number, take: (key: Key) => boolean): number | undefined {
     const { active } = this;
     let next = Infinity;
@@ -133,7 +135,7 @@ export class Memtables {
     return next;
   }
 
-  /** In the order of the store, each with its key there as a text. Nothing may be added meanwhile. */
+  /** Yields a span's rows in store order, each with its store key as a string. Nothing may be added meanwhile. */
   *within(span: Span): IterableIterator<readonly [place: string, held: Held]> {
     const { active, frozen } = this;
     const older = frozen && (this.#frozenOrder ??= new MemtableOrder(frozen, this.#id)).within(span);

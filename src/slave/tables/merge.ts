@@ -26,22 +26,22 @@ import type { ReadableTree, Work, WritableTree } from '../../storage/table-store
 /** Plain data, since it is sent to another thread. */
 export interface Plan {
   readonly id: TableId;
-  /** With the count and the digest from before. */
+  /** The new sum, but still with the count and digest from before the merge. */
   readonly sum: TableSum;
-  /** From before, too. Undefined: they are not stored. */
+  /** The totals before the merge, or undefined if totals are not stored. */
   readonly totals: Totals | undefined;
   readonly dedupEntries: Uint8Array;
-  /** Those of the long dedup entries. Without a value, the key is deleted. */
+  /** The changes to long dedup entries. A missing value deletes the key. */
   readonly others: readonly { readonly key: Uint8Array; readonly value: Uint8Array | undefined }[];
   /** See `packed-rows.ts`. */
   readonly packs: readonly Uint8Array[];
-  /** Then the store has nothing of this table, and is not asked. */
+  /** Whether this is the table's first checkpoint, so that there is nothing to read from the store. */
   readonly isFirst: boolean;
   /** How far a pass of the scrub has come, if one is under way. */
   readonly scrubbedTo: Uint8Array | undefined;
 }
 
-/** What is moved to the other thread and back, not copied. Each of these has its memory for itself. */
+/** The buffers that are transferred to the other thread and back, not copied. Each has its own `ArrayBuffer`. */
 export const buffersOf = ({ packs, others }: Plan): readonly Uint8Array[] => [
   ...packs,
   ...others.flatMap(({ value }) => value ?? []),
@@ -50,26 +50,29 @@ export const buffersOf = ({ packs, others }: Plan): readonly Uint8Array[] => [
 export const memoryOf = (plan: Plan): readonly ArrayBuffer[] =>
   buffersOf(plan).map(({ buffer }) => buffer as ArrayBuffer);
 
-/** How much more the store has afterwards. */
+/** The net change that a merge makes to a table's totals. */
 export interface Difference {
   count: number;
   expiring: number;
   bytes: number;
   digest: number;
-  /** Without database 0. */
+  /** The changes by database, except database 0. */
   readonly elsewhere: Map<number, { keys: number; expiring: number }>;
-  /** The earliest time that is written. */
+  /** The earliest expiry time that is written. */
   nextExpiry: number;
   readonly scrub: Correction;
 }
 
-/** Rows are sorted as numbers, which have their place in the store above their own number. With more rows, it loses its last bits. */
+/**
+ * Rows are sorted as numbers: store position in the high bits, row index in the low. With more rows, the position loses
+ * precision.
+ */
 const ROWS_USUAL = 2 ** 23;
 
-/** To check so many bytes takes as long as all the rest of a key. */
+/** Checking this many bytes costs as much as the fixed overhead of one key. */
 export const BYTES_A_KEY = 4_096;
 
-/** Instead of the time at which a replaced record expires. */
+/** In `#replaced`: the row replaces no record. */
 const NOT_STORED = -1;
 
 const bufferOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
@@ -122,7 +125,7 @@ export class Merge implements Work {
   }
 
   /**
-   * Reads for about so many more keys, and returns how many it has not needed.
+   * Reads the old records of about `keys` more keys, and returns the unused budget.
    * @throws BrokenStore if a record is damaged.
    */
   read(tree: Pick<ReadableTree, 'get' | 'expect'>, keys = Infinity): number {
@@ -156,7 +159,7 @@ export class Merge implements Work {
     if (!isFirst) tree.expect?.(() => Array.from(rows, (row) => dataKey(id, this.#keys[row] as Key)));
   }
 
-  /** It can be repeated. */
+  /** Writes all changes. It is safe to call this again. */
   write(tree: WritableTree): void {
     const { id, sum, totals, dedupEntries, others } = this.#plan;
     invariant(this.isRead, 'a merge reads before it writes');
@@ -197,7 +200,7 @@ export class Merge implements Work {
     return this.#long.get(row) ?? packedRecord(this.#packs[row] as Buffer, this.#starts[row] as number);
   }
 
-  /** The store has this record more, or has it no more. */
+  /** Counts a record that the merge adds (1) or removes (-1). */
   #note(key: Key, storeKey: Buffer, record: Buffer, more: 1 | -1): void {
     const { result } = this;
     const stored = valueIn(storeKey, record);

@@ -19,7 +19,7 @@ const recordBytesOf = ({ isDeleted, from, to }: Row): number =>
 
 export const packedBytesOf = (row: Row): number => HEAD_BYTES + row.keyTo - row.keyFrom + recordBytesOf(row);
 
-/** `bytes`: the sum of their `packedBytesOf`. */
+/** Packs the rows from `first` up to `end`. `bytes` is the sum of their `packedBytesOf`. */
 export function pack(memtable: Memtable, first: number, end: number, bytes: number): Buffer {
   const packed = allocate(bytes);
   for (let index = first, at = 0; index < end; index += 1) {
@@ -47,7 +47,7 @@ export function packedKey(packed: Buffer, at: number): Key {
   return database === 0 ? name : keyElsewhere(database, name);
 }
 
-/** Undefined: deleted. */
+/** The row's record, or undefined if the key is deleted. */
 export const packedRecord = (packed: Buffer, at: number): Buffer | undefined =>
   packed.readUInt32BE(at + 4) === 0
     ? undefined

@@ -13,16 +13,19 @@ import type { Written } from '../log/entry.ts';
 /** What a name costs in memory besides its bytes, roughly. */
 const NAME_BYTES = 64;
 
-/** When the names of a table take more, they are given up, and any key may have pages. Each stands for kilobytes on disk. */
+/**
+ * The memory limit for a table's names, each of which stands for kilobytes on disk. Beyond it, any key is assumed to
+ * have pages.
+ */
 const BYTES_MAX = 4 << 20;
 
 export const hasHiddenKeys = (record: Buffer): boolean => isLarge(record) || hasTimes(record);
 
 export class PagedKeys {
-  /** Long keys are not among them. Undefined: there were too many. */
+  /** The names, except those of long keys. Undefined once there were too many. */
   #names: Set<Key> | undefined = new Set();
   #bytes = 0;
-  /** Whether those in the store are not known yet. */
+  /** Whether the paged keys in the store are not known yet. */
   isPartial = false;
 
   get names(): readonly Key[] | undefined {
@@ -38,7 +41,7 @@ export class PagedKeys {
     return this.isPartial || this.#covers(key);
   }
 
-  /** `names`: of those in the store. Some may have lost their pages since. */
+  /** Adds the paged keys that were found in the store. Some may have lost their pages since. */
   complete(names: readonly Key[] | undefined): void {
     if (names === undefined) this.#names = undefined;
     for (const key of names ?? []) this.add(key);

@@ -2,8 +2,8 @@
  * Collections and pages that were lately read from the store. So the upper pages of a large collection are not searched for, copied
  * and checked for each command. Strings are in `answer-cache.ts`.
  *
- * There is one for all tables of a slave. It has two halves. When the younger one is full it becomes the older one, and what was
- * not read since is forgotten.
+ * All tables of a slave share one cache, which has two halves. When the younger half is full it becomes the older half,
+ * and whatever was only in the previous older half is dropped.
  *
  * Invariant: an entry says what `lookup` says, for the table that it names. So a table forgets a key here when it changes.
  */
@@ -30,14 +30,14 @@ export class RecordCache {
   readonly #halfBytes: number;
   #younger = new Map<Key, Kept>();
   #older = new Map<Key, Kept>();
-  /** Of all that the younger half has taken. */
+  /** The total size of everything added to the younger half. */
   #bytes = 0;
 
   constructor(bytes: number) {
     this.#halfBytes = bytes / 2;
   }
 
-  /** Does the same as `lookup`. */
+  /** A cached `lookup`. */
   read(store: OrderedStore, table: Table, name: Key): StoredValue | undefined {
     const held = table.memtables.get(name);
     if (held !== undefined) return held.stored;

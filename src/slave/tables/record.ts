@@ -16,7 +16,7 @@ import { checksumOfKey, isDataKey, isOfLongKey, keyOfData } from '../log/store-l
 
 export interface StoredValue {
   readonly value: Buffer;
-  /** Whether it is the record of a collection, and no string. */
+  /** Whether the value is the record of a collection rather than a string. */
   readonly isCollection: boolean;
   /** The stamp at which it expires; 0: never. */
   readonly expiresAt: number;
@@ -31,7 +31,7 @@ const REST_AT = HEAD_BYTES + 2;
 
 const SIGN = 0x80;
 
-/** `rest`: of a long key's name. */
+/** `rest` is the part of a long key's name that its store key omits. */
 export function encodeRecord(storeKey: Buffer, stored: StoredValue, rest = EMPTY): Buffer {
   const value = rest.length === 0 ? stored.value : behind(rest, stored.value);
   const bytes = roomFor(HEAD_BYTES + value.length);
@@ -39,13 +39,16 @@ export function encodeRecord(storeKey: Buffer, stored: StoredValue, rest = EMPTY
   return sealedRecord(storeKey, bytes);
 }
 
-/** All but the checksum. Returns where the value begins. */
+/** Writes a record's header, except for the checksum. Returns the offset of the value. */
 export function putRecordHead(bytes: Buffer, at: number, stored: Omit<StoredValue, 'value'>): number {
   bytes.writeDoubleBE(stored.isCollection ? -stored.expiresAt : stored.expiresAt, at + 4);
   return at + HEAD_BYTES;
 }
 
-/** Completes a head and a value. That is done in place, unless the rest of a long key's name must come between them. */
+/**
+ * Adds the checksum to a header and value. This is done in place, unless the rest of a long key's name must go between
+ * them.
+ */
 export function sealedRecord(storeKey: Buffer, bytes: Buffer, rest = EMPTY): Buffer {
   if (rest.length > 0) return encodeRecord(storeKey, storedFrom(bytes, HEAD_BYTES), rest);
   bytes.writeUInt32BE(checksum(bytes.subarray(4), checksumOfKey(storeKey)), 0);
@@ -61,7 +64,7 @@ function behind(rest: Buffer, value: Buffer): Buffer {
 const valueStartIn = (storeKey: Buffer, bytes: Buffer): number =>
   isOfLongKey(storeKey) ? REST_AT + bytes.readUInt16BE(HEAD_BYTES) : HEAD_BYTES;
 
-/** Whose record it is. It is not checked. */
+/** The key of a record. The checksum is not verified. */
 export const keyOfRecord = ({ key, value }: StoredRecord): Key =>
   keyOfData(key, isOfLongKey(key) ? value.subarray(REST_AT, valueStartIn(key, value)) : EMPTY);
 
@@ -71,14 +74,14 @@ export function checkRecord(storeKey: Buffer, bytes: Buffer): void {
   throw new BrokenStore(`the record ${storeKey.toString('hex', 0, SHOWN_BYTES)} does not match its checksum`);
 }
 
-/** Of a key, in a message. */
+/** The maximum bytes of a key that an error message shows. */
 const SHOWN_BYTES = 64;
 
 export const isIntact = (storeKey: Buffer, bytes: Buffer): boolean =>
   bytes.length >= HEAD_BYTES &&
   checksum(bytes.subarray(4), checksumOfKey(storeKey)) === bytes.readUInt32BE(0);
 
-/** The same for anything in the store of the tables. */
+/** Like `isIntact`, for any record of the table store. Only data records are verified. */
 export const isIntactRecord = ({ key, value }: StoredRecord): boolean =>
   !isDataKey(key) || isIntact(key, value);
 
@@ -96,7 +99,7 @@ export const valueIn = (storeKey: Buffer, bytes: Buffer): StoredValue =>
   storedFrom(bytes, valueStartIn(storeKey, bytes));
 
 function storedFrom(bytes: Buffer, start: number): StoredValue {
-  const isCollection = (bytes[4] as number) >= SIGN; // It has a head.
+  const isCollection = (bytes[4] as number) >= SIGN; // Every record has a header.
   return { value: bytes.subarray(start), isCollection, expiresAt: expiryOf(bytes) };
 }
 

@@ -1,5 +1,6 @@
 /**
- * Holds what a backup has read of a partition against the sum in the same snapshot (K5). So a record that damage hides is missed.
+ * Compares what a backup has read of a partition with the sum in the same snapshot, to detect records hidden by damage
+ * (K5).
  *
  * It counts the records that were given out, each once, and reads the hidden ones behind them itself. A reader that leaves out
  * keys of its own accord is not checked, since the totals would say nothing then. Where the reader's order is not that
@@ -12,7 +13,7 @@ import { checkRecord, digestOf } from './record.ts';
 import { decodeSum } from './table-sum.ts';
 import type { StoreSnapshot } from '../../storage/table-store.ts';
 
-/** So much of the hidden records is read at once. That takes as long as a page of the backup. */
+/** The size of one read of hidden records, which takes about as long as a page of the backup. */
 const SLICE = { records: 4_096, bytes: 4 << 20 };
 
 export class SnapshotCheck {
@@ -20,7 +21,7 @@ export class SnapshotCheck {
   readonly #id: TableId;
   /** Everything up to this key is counted. */
   #last: Buffer;
-  /** Neither the reader nor this check comes back to what lies before it, even if a page is asked for twice. */
+  /** Neither the reader nor this check returns to anything before this key, even if a page is asked for twice. */
   #passed: Buffer;
   /** The end of what the snapshot need not show any more. */
   #givenUp: Buffer;
@@ -70,7 +71,7 @@ export class SnapshotCheck {
     this.#isOver = true;
   }
 
-  /** The record matches its checksum. */
+  /** Counts a record that the reader has taken. Its checksum must already be verified. */
   take(record: StoredRecord): void {
     if (this.#followsReader) this.#add(record);
   }

@@ -23,7 +23,7 @@ export interface SnapshotPart {
   readonly records: readonly { readonly key: Key; readonly stored: StoredValue }[];
   /** Where to go on. Undefined: this was the last part. */
   readonly next: Buffer | undefined;
-  /** The key at that place. It may be deleted. */
+  /** The key at `next`. It may be deleted. */
   readonly last: Key | undefined;
 }
 
@@ -46,7 +46,10 @@ export function snapshotPart(
   return partOf(merged(stored, inMemtables), limit, end);
 }
 
-/** Deleted keys count, too: they take as long to pass. `end`: the store has more behind this place. */
+/**
+ * Deleted keys count towards the limit, since skipping them takes as long. If `end` is given, the store has more after
+ * it.
+ */
 function partOf(found: Iterable<KeyedValue>, limit: RangeLimit, end: Buffer | undefined): SnapshotPart {
   const records: SnapshotPart['records'][number][] = [];
   let count = 0;
@@ -64,13 +67,13 @@ function partOf(found: Iterable<KeyedValue>, limit: RangeLimit, end: Buffer | un
 
 interface KeyedValue {
   readonly key: Key;
-  /** Undefined: deleted. */
+  /** Undefined if the key is deleted. */
   readonly stored: StoredValue | undefined;
-  /** Its key in the store. */
+  /** The key's position in the store. */
   readonly place: Buffer;
 }
 
-/** Both are in the order of the store. Where both have a key, the memtables know better. */
+/** Merges stored records and memtable rows in store order. If both have a key, the memtables win. */
 function* merged(
   records: readonly StoredRecord[],
   inMemtables: ReturnType<Memtables['within']>,

@@ -89,7 +89,7 @@ function recoverDatabaseMap(store: OrderedStore, table: Table): void {
   const storeKey = dataKey(table.id, DATABASE_MAP_KEY);
   const bytes = store.get(storeKey);
   if (bytes === undefined) return;
-  // It stays unknown if the record is damaged.
+  // The map stays unknown if the next line throws for a damaged record.
   table.databaseMap = undefined;
   table.databaseMap = new DatabaseMap(Buffer.from(decodeRecord(storeKey, bytes).value));
 }
@@ -139,7 +139,7 @@ export function confirmTable(table: Table, all: AllCounted): void {
   const found = all.get(table.id) ?? new TableAudit().result;
   table.assumed = undefined;
   checkSum(partition, found, assumed);
-  // An earlier release may have weighed them differently.
+  // An earlier release may have computed record sizes differently.
   table.bytes += found.bytes - assumed.bytes;
   table.paged.complete(found.paged);
 }

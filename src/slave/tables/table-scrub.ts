@@ -37,11 +37,11 @@ export interface Expected {
   readonly digest: number;
 }
 
-/** Costs are counted in small records. Reading so many bytes takes as long as one, and finding a place as long as so many. */
+/** Costs are counted in small records. Reading `BYTES_A_RECORD` bytes costs 1, and a seek costs `SEEK_COST`. */
 const BYTES_A_RECORD = 1_024;
 const SEEK_COST = 16;
 
-/** A pass that reads so many times what checkpoints write comes to an end, however the table grows. */
+/** A pass that reads this multiple of what checkpoints write always ends, however the table grows. */
 const READ_FACTOR = 2;
 
 interface Stage extends Span {
@@ -103,12 +103,12 @@ export function correctIndexEntry(
 
 export class TableScrub {
   readonly #id: TableId;
-  /** What is left, in the order of the store. */
+  /** The remaining stages, in store order. */
   readonly #stages: Stage[];
   /** Everything before this key was passed. */
   #cursor: Buffer;
   readonly #passed: Totals = { count: 0, digest: 0, unindexed: 0 };
-  /** What it has yet to read to keep ahead of the checkpoints. */
+  /** How much the pass must still read to keep ahead of the checkpoints. */
   #backlog = 0;
   readonly #cold = new ColdRanges();
   #hasSum = false;
@@ -128,12 +128,12 @@ export class TableScrub {
     return this.#cursor;
   }
 
-  /** Whether it has found the whole table sound. */
+  /** Whether the pass has found the whole table intact. */
   get isDone(): boolean {
     return this.#isDone;
   }
 
-  /** Whether the table may outgrow it if another checkpoint comes now. */
+  /** Whether the table may outgrow the pass if another checkpoint comes now. */
   get isBehind(): boolean {
     return this.#backlog > 0;
   }
@@ -157,7 +157,7 @@ export class TableScrub {
     return left;
   }
 
-  /** A checkpoint is stored. */
+  /** Corrects the totals for a checkpoint that has been stored. */
   correct({ count, digest, unindexed, written }: Correction): void {
     const passed = this.#passed;
     passed.count += count;
@@ -166,7 +166,7 @@ export class TableScrub {
     this.#backlog += READ_FACTOR * written;
   }
 
-  /** Returns what it has cost. */
+  /** Checks one slice, and returns its cost. */
   #slice(store: TableStore, stage: Stage, expected: Expected, limit: RangeLimit): number {
     const records = store.checkedRange(this.#cursor, stage.to, limit);
     let bytes = 0;
@@ -175,7 +175,7 @@ export class TableScrub {
       this.#take(stage, record, expected);
     }
     const last = records.at(-1)?.key;
-    // Otherwise the pass would never end.
+    // With keys out of order, the pass would never end.
     if (last !== undefined && last.compare(this.#cursor) < 0) throw this.#broken('has keys out of order');
     if (last !== undefined && (records.length >= limit.records || bytes >= limit.bytes))
       this.#cursor = keyAbove(last);

@@ -22,7 +22,7 @@ export interface TableSum {
   readonly incarnation: number;
 }
 
-/** How long it is without the dedup entries. */
+/** The size of a sum without the dedup entries. */
 export const SUM_BYTES = 40;
 
 export function encodeSum(sum: TableSum, dedupEntries = EMPTY): Buffer {

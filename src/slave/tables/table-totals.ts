@@ -3,8 +3,8 @@
  *
  *     u32 checksum │ the sum without its dedup entries │ f64 expiring │ f64 bytes │ for each other database: f64 number, keys, expiring
  *
- * It counts only beside that very sum, since small stores and earlier releases do not write it. Otherwise, or if it is damaged, the
- * start reads the records.
+ * The totals are valid only if their copy of the sum matches the stored sum, since small stores and earlier releases do
+ * not write them. If they are outdated or damaged, recovery reads the records.
  */
 import type { CountsList } from '../../common/database-counts.ts';
 import { checksum } from '../../common/util/checksum.ts';

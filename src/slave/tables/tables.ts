@@ -59,24 +59,24 @@ import { noteWritten, type TableIndexes } from '../search/table-indexes.ts';
 /** What an earlier table may have left in the store. */
 export interface Leftovers {
   readonly id: TableId;
-  /** About how many. */
+  /** The approximate number of records left. */
   records: number;
-  /** Whether no start would need it any more. */
+  /** Whether recovery no longer needs the old table, so that it may be deleted. */
   isObsolete: boolean;
 }
 
 export interface Table {
   readonly partition: Partition;
-  /** How often it was wiped before. */
+  /** How often the partition was wiped here before this table. */
   readonly incarnation: number;
   readonly id: TableId;
-  /** Caches tell it from the earlier tables of its partition by this. */
+  /** Lets caches tell this table from the partition's earlier tables. */
   readonly cacheTag: number;
-  /** Of those tables, the oldest first. They share the list. */
+  /** The leftovers of the partition's earlier tables, oldest first. All its tables share this list. */
   readonly leftovers: Leftovers[];
-  /** Whether one of them has its id. */
+  /** Whether any leftovers have this table's id. */
   hasLeftovers: boolean;
-  /** Whether the store may have records of it. */
+  /** Whether the store may have records of this table. */
   isStored: boolean;
   applied: Position;
   checkpointed: Position;
@@ -86,18 +86,18 @@ export interface Table {
   /** What the gateways' writes were answered, as of `applied`. */
   readonly dedupTable: DedupTable;
   longDedupEntries: StoredDedupEntries;
-  /** Whether it may have collections on pages, or other hidden keys. */
+  /** Whether the table may have collections on pages, or other hidden keys. */
   hasPages: boolean;
   readonly paged: PagedKeys;
   /** Whether the table may have records of the search catalog. */
   hasCatalog: boolean;
   /** Undefined until a tick or a search needs the table's indexes. */
   search: TableIndexes | undefined;
-  /** As of `applied`. Undefined: its record is damaged. */
+  /** The database map as of `applied`, or undefined if its record is damaged. */
   databaseMap: DatabaseMap | undefined;
   /** How many records in the store have a time to live. */
   expiring: number;
-  /** The part of both that is not in database 0. */
+  /** The part of `count` and `expiring` that is outside database 0. */
   elsewhere: DatabaseCounts;
   /** What the records in the store count for `maxmemory`. */
   bytes: number;
@@ -105,7 +105,7 @@ export interface Table {
   readonly memtables: Memtables;
   /** No key in the store expires before this, unless the memtables have it. Undefined: it is not known. */
   nextExpiry: number | undefined;
-  /** No key in the memtables does. */
+  /** No key in the memtables expires before this. */
   heldExpiry: number;
   /** For each index of what expires: the memtables have all keys before this place (`expired.ts`). */
   passed: Buffer[];
@@ -113,12 +113,15 @@ export interface Table {
   checkpointing: { readonly isFirst: boolean } | undefined;
   /** What the start has taken from its sum and totals, until the deferred check has counted the records (I16). */
   assumed: Omit<Counted, 'paged'> | undefined;
-  /** The pass over it that is under way. */
+  /** The scrub pass over this table that is under way. */
   scrub: TableScrub | undefined;
   isDamaged: boolean;
   /** The last checkpoint that the other members have made, too (`digests.ts`). */
   agreed: TableDigest | undefined;
-  /** From this sequence number on, it holds exactly the effects up to its position. A full sync may bring later ones. */
+  /**
+   * From this sequence number on, the table holds exactly the effects up to its position. Before, a full sync may have
+   * added later ones.
+   */
   exactFrom: number;
 }
 
@@ -184,7 +187,9 @@ export function storedRange(
   return table.hasLeftovers ? [] : store.range(from, to, limit);
 }
 
-/** The same, but all of them: what is listed may be deleted, copied or counted (I13). */
+/**
+ * Like `storedRange`, but checks that no record is missing, since the result may be deleted, copied or counted (I13).
+ */
 export function completeRange(
   store: TableStore,
   table: Table,
@@ -201,7 +206,7 @@ export function lookup(store: OrderedStore, table: Table, name: Key): StoredValu
   return held === undefined ? storedValue(store, table, name) : held.stored;
 }
 
-/** Of a key that no checkpoint under way changes. */
+/** Reads a value from the store. No running checkpoint may be changing the key. */
 function storedValue(store: OrderedStore, table: Table, name: Key): StoredValue | undefined {
   if (table.count === 0 && !table.isDamaged) return undefined;
   const storeKey = dataKey(table.id, name);
@@ -213,14 +218,14 @@ function storedValue(store: OrderedStore, table: Table, name: Key): StoredValue 
 export const prefetchRecord = (store: TableStore, table: Table, name: Key): Prefetch | undefined =>
   table.memtables.has(name) ? undefined : store.prefetch(dataKey(table.id, name));
 
-/** What was read before, and must be forgotten when it changes. */
+/** A read cache, which must forget keys when they change. */
 export interface Memory {
   readonly records: { readonly isEmpty: boolean; forget(name: Key): void };
   forget(name: Key): void;
   forgetAt(bytes: Buffer, from: number, to: number): void;
 }
 
-/** What a patch changes. Undefined: damage has taken it. */
+/** Returns the value that a patch applies to, or undefined if damage has destroyed it. */
 export type BaseOf = (table: Table, name: Key) => Buffer | undefined;
 
 /** Applies an entry that is committed now. Its values are not copied. A flush in it is done already. */
@@ -286,7 +291,7 @@ function writtenBy(effect: Effect): Written {
 
 const NO_VALUE: StoredValue = { value: EMPTY, isCollection: false, expiresAt: 0 };
 
-/** Most effects need no text of their key. */
+/** Puts an effect into the memtable. Avoids `written.key` where possible, which builds a string. */
 function hold(table: Table, written: Written, { records }: Memory): void {
   const before = table.memtables.active.put(written);
   // The cache takes no key while a memtable has it.
@@ -317,7 +322,7 @@ export function databaseMapOf({ databaseMap, partition }: Table): DatabaseMap {
   return databaseMap;
 }
 
-/** Of its last checkpoint. */
+/** The digest of the table's last checkpoint. */
 export const digestOfTable = ({ checkpointed: { epoch, seq }, count, digest }: Table): TableDigest => ({
   epoch,
   seq,
@@ -329,7 +334,7 @@ export const digestOfTable = ({ checkpointed: { epoch, seq }, count, digest }: T
 export const isDirty = (table: Table): boolean =>
   table.memtables.size > 0 || table.checkpointed.seq !== table.applied.seq;
 
-/** With a checkpoint under way as soon as it is merged. The keys of `memtables.unmerged` are not in them. */
+/** The table's totals, including a running checkpoint once it is merged, but not the keys of `memtables.unmerged`. */
 export function sumsOf(table: Table): Pick<Table, 'count' | 'expiring' | 'bytes' | 'elsewhere'> {
   const { count, expiring, bytes, memtables } = table;
   const { merged } = memtables;
@@ -345,7 +350,7 @@ export function sumsOf(table: Table): Pick<Table, 'count' | 'expiring' | 'bytes'
   };
 }
 
-/** What a key of one of `memtables.unmerged` held before that one. */
+/** The value that a key had before `memtable`, which must be one of `memtables.unmerged`. */
 export function valueBefore(
   store: OrderedStore,
   table: Table,
@@ -357,17 +362,17 @@ export function valueBefore(
   return held === undefined ? storedValue(store, table, name) : held.stored;
 }
 
-/** Of the next rows that are to be read from the disk together. */
+/** The store keys of the next rows that are to be read from disk together. */
 export const storeKeysOf = ({ id }: Table, memtable: Memtable, row: number): readonly Buffer[] =>
   memtable.keysFrom(row, READS_AT_ONCE).map((name) => dataKey(id, name));
 
-/** A count for monitoring reads no more keys from the disk. */
+/** The maximum number of keys that a count for monitoring reads from disk. */
 const COLD_KEYS_MAX = 8;
 
 export const isSlowToCount = (store: TableStore, replicas: readonly { readonly table: Table }[]): boolean =>
   store.lacksIndex && replicas.reduce((sum, { table }) => sum + table.memtables.uncounted, 0) > COLD_KEYS_MAX;
 
-/** Looks up so many keys of each memtable that no count has seen yet. */
+/** Looks up and counts up to `rows` uncounted keys of each memtable. */
 export function countSome(store: TableStore, table: Table, rows: number): void {
   const { frozen, unmerged } = table.memtables;
   checkComplete(table);
