@@ -185,7 +185,7 @@ export function evictSome(state: State): void {
 export const isEvictionDue = ({ share, areClientsPaused }: State): boolean =>
   share !== undefined && !areClientsPaused && share.excessBytes > 0 && share.canFree;
 
-/** For tests and the simulator. */
+/** Checks each tally against a fresh count, in tests and the simulator. */
 export function checkTallies({ share, host }: State): void {
   if (host.damage !== undefined) return;
   for (const tally of share?.tallies.values() ?? []) {

@@ -90,7 +90,7 @@ export class Saves {
     });
   }
 
-  /** For CONFIG SET. */
+  /** The settings that CONFIG SET can change. */
   get live(): Readonly<Record<string, Live>> {
     const { saver } = this;
     return {
