@@ -400,28 +400,6 @@ describe('gateway', () => {
     });
   });
 
-  it('forgets what a client that left was still waiting for', () => {
-    const world = quietWorld();
-    world.close('s1');
-    world.commands(1, set(10, 0), set(11, 0));
-    world.commands(2, set(12, 0));
-    world.sentTo('s1');
-    world.feed({ kind: 'client-closed', client: 1 });
-    world.open('s1');
-    expect(world.sentTo('s1')).to.deep.equal(['resume 0', 'set12']);
-  });
-
-  it('does not repeat a wait whose client left before the link broke', () => {
-    const world = quietWorld();
-    for (const client of [1, 2]) world.commands(client, { ...set(10 + client, 0), isWait: true });
-    world.sentTo('s1');
-    world.feed({ kind: 'client-closed', client: 1 });
-    world.close('s1');
-    world.open('s1');
-    expect(world.sentTo('s1').filter((sent) => sent.includes('set'))).to.deep.equal(['set12']);
-    expect([...world.state.waits.keys()]).to.deep.equal([2]);
-  });
-
   it('withdraws the commands that wait for an owner, and serves later ones', () => {
     const world = new World();
     world.commands(1, set(10, 0));

@@ -4,15 +4,17 @@ import type { Stamp } from '../../common/time.ts';
 import { type Collection, encodeCollection } from '../types/collection.ts';
 import { joined } from '../types/string/paged-string.ts';
 import { isPagedString } from '../types/string/paged-type.ts';
-import { typeNamed } from '../types/table.ts';
+import { typeNamed, typeOfRecord } from '../types/table.ts';
 import { checkLengths, type Conditions } from './conditions.ts';
 import type { Entry } from './entry.ts';
 import { lifetimeOf, withoutExpired } from './field-times.ts';
 import { isLarge, largeIn } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import { asRecord } from './pages/whole-collection.ts';
-import { WRONG_TYPE } from './refusal.ts';
+import { WRONG_TYPE, TOO_MUCH } from './refusal.ts';
 import { isPast, NEVER } from './time.ts';
+import { Held, type Keeping } from './held.ts';
+import { RECORD_BYTES_MAX } from '../commands/limits.ts';
 
 /** What is needed of a write set. */
 interface Keys extends Conditions {
@@ -44,4 +46,18 @@ export function storeWhole(name: Key, collection: Collection, writeSet: Keys): v
   writeSet.delete(name);
   if (collection.texts.length === 0 && !typeNamed(collection.type).keepsEmpty) return;
   writeSet.put(name, { value: encodeCollection(collection), isCollection: true, expiresAt: NEVER });
+}
+
+/** The value to store for a collection's record. A long record is first moved to pages. */
+export function storedRecordOf(
+  record: Buffer,
+  limits: { readonly recordBytes: number; readonly writtenBytesMax: number },
+  keeping: () => Keeping,
+): Buffer {
+  const type = typeOfRecord(record);
+  // A short record would come out of `Held` unchanged.
+  const isShort = record.length <= Math.min(limits.recordBytes, RECORD_BYTES_MAX);
+  if (type === undefined || isShort || isLarge(record)) return record;
+  if (record.length > limits.writtenBytesMax) throw TOO_MUCH;
+  return new Held(type, record, keeping()).save();
 }

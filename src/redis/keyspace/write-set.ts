@@ -51,20 +51,18 @@ import {
   type Entry,
 } from './entry.ts';
 import { isGone } from './field-times.ts';
-import { Held } from './held.ts';
 import type { Lookups } from './lookups.ts';
 import { type Borrowed, borrowed, type Open, Opened } from './opened.ts';
 import { removePage, type Under } from './pages/write-set-pages.ts';
-import { isLarge, isLargeEntry, type Large, largeIn, rootsOf, save } from './pages/large.ts';
+import { isLargeEntry, type Large, largeIn, rootsOf, save } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
 import { copyOf } from './pages/whole-collection.ts';
 import type { Underlying } from './underlying.ts';
 import { ELSEWHERE, TOO_LONG, TOO_MUCH, NO_SEARCH } from './refusal.ts';
-import { typeOfRecord } from '../types/table.ts';
 import type { Data } from './data.ts';
 import { isPast, NEVER, NO_TIME } from './time.ts';
-import { storeWhole, wholeOf, wholeStringOf } from './whole-values.ts';
+import { storeWhole, wholeOf, wholeStringOf, storedRecordOf } from './whole-values.ts';
 
 export type { Effect, Entry } from './entry.ts';
 
@@ -398,7 +396,7 @@ export class WriteSet implements Data, ReadView {
     this.#add({
       kind: 'put',
       key,
-      value: isCollection ? this.#stored(value) : value,
+      value: isCollection ? storedRecordOf(value, this, () => this.#collections) : value,
       isCollection,
       expiresAt,
     });
@@ -560,18 +558,8 @@ export class WriteSet implements Data, ReadView {
     this.#add(effect);
   }
 
-  #checkBytes(bytes = this.writtenBytes): void {
-    if (bytes > this.writtenBytesMax) throw TOO_MUCH;
-  }
-
-  /** The value to store for a collection's record. A long record is first moved to pages. */
-  #stored(record: Buffer): Buffer {
-    const type = typeOfRecord(record);
-    // A short record would come out of `Held` unchanged.
-    const isShort = record.length <= Math.min(this.recordBytes, RECORD_BYTES_MAX);
-    if (type === undefined || isShort || isLarge(record)) return record;
-    this.#checkBytes(record.length);
-    return new Held(type, record, this.#collections).save();
+  #checkBytes(): void {
+    if (this.writtenBytes > this.writtenBytesMax) throw TOO_MUCH;
   }
 
   #add(effect: Effect): void {

@@ -65,6 +65,7 @@ import { Queueing } from './transactions/queueing.ts';
 import type { Queued } from './transactions/transaction.ts';
 import type { DatasetState } from './dataset-state.ts';
 import { Stepping } from '../search/stepping.ts';
+import { standingOf } from './client/standing.ts';
 
 export type { Client, DispatcherConnection, DispatcherOptions, Finish, RoleCommands } from './role.ts';
 
@@ -212,16 +213,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   }
 
   standingOf(session: Session): Standing {
-    const client = this.#clients.get(session.id);
-    const transaction = client?.transaction;
-    return {
-      queued: transaction?.isOpen === true ? transaction.queued.length : undefined,
-      queuedBytes: transaction?.weight ?? 0,
-      watched: transaction?.watching.size ?? 0,
-      keptBytes: client?.connection.keptBytes ?? 0,
-      ...this.subscribers.standingOf(session),
-      ...(this.pause.waiting.has(session) && { isWaiting: true }),
-    };
+    return standingOf(session, this.#clients.get(session.id), this);
   }
 
   /** The scatter-gather command for SCAN, KEYS or RANDOMKEY; undefined for other commands. */
