@@ -40,6 +40,8 @@ export const NAME_BYTES_MAX = 1_000;
 const WEIGHT_MAX = 32 << 20;
 const RECORD_WEIGHT = 1_024;
 const FIELD_WEIGHT = 256;
+/** A compiled FILTER is much larger than its text. */
+const FILTER_FACTOR = 32;
 const FIELD_TYPE = /\n(?:TAG|TEXT|NUMERIC|GEO|VECTOR)\r/gi;
 
 const FULL = new Refusal(fault('LIMIT', 'there are too many indexes and aliases: drop some'));
@@ -78,8 +80,11 @@ export function catalogOf({
 
 function weightOf(value: Buffer | undefined): number {
   if (value === undefined) return 0;
-  const fields = value.toString('latin1').match(FIELD_TYPE)?.length ?? 0;
-  return RECORD_WEIGHT + FIELD_WEIGHT * fields + value.length;
+  const text = value.toString('latin1');
+  const fields = text.match(FIELD_TYPE)?.length ?? 0;
+  return (
+    RECORD_WEIGHT + FIELD_WEIGHT * fields + value.length * (text.includes('\nFILTER\r') ? FILTER_FACTOR : 1)
+  );
 }
 
 /** Writes a record, or deletes it if there is no command. */

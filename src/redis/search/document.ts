@@ -1,6 +1,5 @@
 /** A document as search reads it: a hash, or a JSON document. It is valid until the work that has opened it yields. */
 import type { Node } from '../types/json/document/node.ts';
-import type { Path } from '../types/json/path/path.ts';
 
 export interface HashDocument {
   readonly kind: 'HASH';
@@ -13,8 +12,8 @@ export interface JsonDocument {
   readonly kind: 'JSON';
   /** The compact text. */
   text(): Buffer;
-  /** @throws Refusal if the path finds too much. */
-  select(path: Path): readonly Node[];
+  /** A malformed path finds nothing. @throws Refusal if the document's paths find too much, or take too long. */
+  select(path: string): readonly Node[];
 }
 
 export type SearchDocument = HashDocument | JsonDocument;

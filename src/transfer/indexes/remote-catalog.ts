@@ -25,7 +25,7 @@ const NO_INDEX = /unknown index|no such index|not found/i;
 
 /** Whether this error is that of a server without search, such as a ring. */
 export const lacksSearch = (error: string): boolean =>
-  /unknown command|not (available|supported)|search needs all keys/i.test(error);
+  /(unknown|unsupported) command|not (available|supported)|search needs all keys/i.test(error);
 
 export async function catalogOfPiazza(server: Asked): Promise<Items> {
   const reply = await server.ask(['FT._CATALOG']);

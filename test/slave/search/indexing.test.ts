@@ -63,6 +63,14 @@ describe('the indexes of a table', () => {
     ]);
   });
 
+  it('refuse a document or a wildcard that would hold up all clients', () => {
+    const slave = new SearchingSlave({ sliceSteps: Infinity });
+    const fields = Array.from({ length: 100 }, (_, n) => `t AS t${n} TEXT`).join(' ');
+    slave.say(`FT.CREATE i SCHEMA ${fields}`, `HSET d t ${'a'.repeat(200_000)}`, COUNT);
+    expect(slave.say('FT.INFO i')[0]).to.include('LIMIT the indexed values of a document');
+    expect(slave.say(`FT.SEARCH i w'${'a?'.repeat(600)}' DIALECT 2`)[0]).to.match(/^-LIMIT a wildcard/);
+  });
+
   it('show the progress of a new index, but let FT.INFO wait for any other build', () => {
     const slave = new SearchingSlave();
     expect(figureIn(slave.say(...documents(40), CREATE, 'FT.INFO i').at(-1), ' indexing')).to.equal('1');

@@ -1,6 +1,4 @@
 /** Parses FT.CREATE and FT.ALTER, with the errors of RediSearch. The parser does not know which indexes exist. */
-import { Failure } from '../../../common/reply.ts';
-import { parsePath } from '../../types/json/path/parser.ts';
 import { searchError, unsupported } from '../errors.ts';
 import { filterOf } from '../expressions/index-filter.ts';
 import { lowerCaseOf } from '../text/case.ts';
@@ -16,6 +14,7 @@ import { accepted } from './keywords.ts';
 import { parseField } from './field-parser.ts';
 import { LANGUAGE_PRESET, languageNamed, refuseUnsupportedLanguage } from './languages.ts';
 import { wordsOf } from './words.ts';
+import { checkPathLength, pathOf } from '../paths.ts';
 
 /** The bounds of RediSearch. */
 const FIELDS_MAX = 1024;
@@ -152,7 +151,8 @@ const isIndexedText = ({ kind, flags }: Field): boolean => kind === 'TEXT' && !f
 function checkPath(field: Field, index: string): void {
   const { kind, identifier, name } = field;
   const isChecked = kind === 'VECTOR' || (isIndexedText(field) && name !== identifier);
-  if (isChecked && parsePath(Buffer.from(identifier, 'latin1')) instanceof Failure) {
+  checkPathLength(identifier);
+  if (isChecked && pathOf(identifier) === undefined) {
     throw searchError(`Invalid JSONPath '${identifier}' in attribute '${name}' in index '${index}'`);
   }
 }

@@ -1,7 +1,4 @@
 /** The FILTER of FT.CREATE, which chooses the documents of an index. */
-import { Failure } from '../../../common/reply.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
-import { parsePath } from '../../types/json/path/parser.ts';
 import { type Definition, fieldNamed } from '../definition/definition.ts';
 import type { SearchDocument } from '../document.ts';
 import { valueOf } from '../results/loading.ts';
@@ -18,7 +15,7 @@ interface Candidate {
 
 /**
  * A document for which the expression has no value, such as one without a field that is compared, does not pass.
- * @throws Refusal if the expression is malformed.
+ * @throws Refusal if the expression is malformed. The returned function throws one if a document exceeds a limit.
  */
 export function filterOf(
   definition: Definition,
@@ -35,7 +32,7 @@ export function filterOf(
     try {
       return isTrue(evaluate({ key, document }));
     } catch (error) {
-      if (error instanceof EvaluationError || error instanceof Refusal) return false;
+      if (error instanceof EvaluationError) return false;
       throw error;
     }
   };
@@ -49,10 +46,9 @@ function readerOf(
 ): (candidate: Candidate) => Value | undefined {
   if (name === '__key') return ({ key }) => key;
   const identifier = fieldNamed(definition, name)?.identifier ?? name;
-  const path = identifier.startsWith('$') ? parsePath(Buffer.from(identifier, 'latin1')) : undefined;
   return ({ document }) => {
     if (document.kind === 'HASH') return budget.loaded(document.get(identifier)?.toString('latin1'));
-    const [first] = path === undefined || path instanceof Failure ? [] : document.select(path);
+    const [first] = identifier.startsWith('$') ? document.select(identifier) : [];
     return budget.loaded(first && valueOf(first));
   };
 }

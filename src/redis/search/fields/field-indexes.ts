@@ -37,6 +37,8 @@ interface Draft {
   readonly texts: { field: TextField; values: readonly Buffer[] }[];
   readonly additions: (() => void)[];
   records: number;
+  /** The size of the values to index, which `DOCUMENT_MIB_MAX` limits. */
+  bytes: number;
   language: string;
   score: number;
 }
@@ -45,6 +47,16 @@ interface Draft {
 const FIELD_BYTES = 1500;
 /** No language has a longer name. */
 const LANGUAGE_BYTES_MAX = 32;
+
+/** All replicas index a document without a pause, which takes seconds at this size. Vectors do not count. */
+const DOCUMENT_MIB_MAX = 16;
+const VALUE_BYTES = 8;
+
+const bytesOf = (values: readonly (number | Buffer)[]): number =>
+  values.reduce<number>(
+    (sum, value) => sum + VALUE_BYTES + (typeof value === 'number' ? 0 : value.length),
+    0,
+  );
 
 const firstOf = <Value>(reading: Reading<Value>): Value | undefined =>
   typeof reading === 'object' ? reading.first : undefined;
@@ -71,10 +83,9 @@ export class FieldIndexes {
     this.text = new TextIndex(definition, memory);
     this.#definition = definition;
     this.#memory = memory;
-    this.#readers = fields.map((field) => ({ field, reader: new ValueReader(field.identifier, definition) }));
-    this.#languageReader =
-      languageField === undefined ? undefined : new ValueReader(languageField, definition);
-    this.#scoreReader = scoreField === undefined ? undefined : new ValueReader(scoreField, definition);
+    this.#readers = fields.map((field) => ({ field, reader: new ValueReader(field.identifier) }));
+    this.#languageReader = languageField === undefined ? undefined : new ValueReader(languageField);
+    this.#scoreReader = scoreField === undefined ? undefined : new ValueReader(scoreField);
     this.#indexes = fields.map((field) => this.#newIndex(field));
     this.#sortValues = fields.map((field) =>
       field.kind === 'NUMERIC' || field.flags.has('SORTABLE') ? new SortValues(field, memory) : undefined,
@@ -93,7 +104,7 @@ export class FieldIndexes {
    */
   add(row: number, document: SearchDocument): IndexingFailure | undefined {
     const { language, score } = this.#definition;
-    const draft: Draft = { row, document, texts: [], additions: [], records: 0, language, score };
+    const draft: Draft = { row, document, texts: [], additions: [], records: 0, bytes: 0, language, score };
     const failure = this.#read(draft);
     if (failure !== undefined) return failure;
     if (this.#isEmpty) this.#memory.take(this.#readers.length * FIELD_BYTES);
@@ -228,6 +239,9 @@ export class FieldIndexes {
   ): string | undefined {
     if (typeof reading !== 'object') return reading;
     const isIndexed = reading.all.length > 0 && !field.flags.has('NOINDEX');
+    if (isIndexed) draft.bytes += bytesOf(reading.all);
+    if (draft.bytes > DOCUMENT_MIB_MAX << 20)
+      return `LIMIT the indexed values of a document have at most ${DOCUMENT_MIB_MAX} MiB`;
     if (isIndexed && field.kind !== 'TEXT') draft.records += field.kind === 'TAG' ? 1 : reading.all.length;
     draft.additions.push(() => {
       this.#sortValues[field.place]?.add(draft.row, reading);

@@ -1,13 +1,9 @@
 /** Reads the values that a document has for a field, and checks their types. A result that is a string is the indexing error. */
-import { Failure } from '../../../common/reply.ts';
 import { doubleOf } from '../../commands/parse/double.ts';
 import { checkMatches } from '../../types/json/budget.ts';
 import * as json from '../../types/json/document/node.ts';
-import { parsePath } from '../../types/json/path/parser.ts';
-import type { Path } from '../../types/json/path/path.ts';
 import { unquoted } from '../../types/json/text/strings.ts';
-import type { Definition } from '../definition/definition.ts';
-import type { JsonDocument, SearchDocument } from '../document.ts';
+import type { SearchDocument } from '../document.ts';
 
 export interface Values<Value> {
   /** JSON's nulls are left out. */
@@ -42,21 +38,18 @@ const QUOTED_BYTES_MAX = 256;
 
 export class ValueReader {
   readonly #identifier: string;
-  readonly #path: Path | undefined;
 
-  constructor(identifier: string, { keyType }: Definition) {
-    const path = keyType === 'JSON' ? parsePath(Buffer.from(identifier, 'latin1')) : undefined;
+  constructor(identifier: string) {
     this.#identifier = identifier;
-    this.#path = path instanceof Failure ? undefined : path;
   }
 
   isIn(document: SearchDocument): boolean {
-    if (document.kind === 'JSON') return this.#nodesIn(document).length > 0;
+    if (document.kind === 'JSON') return document.select(this.#identifier).length > 0;
     return document.get(this.#identifier) !== undefined;
   }
 
   strings(document: SearchDocument): Reading<Buffer> {
-    if (document.kind === 'JSON') return valuesOf(this.#nodesIn(document), STRINGS);
+    if (document.kind === 'JSON') return valuesOf(document.select(this.#identifier), STRINGS);
     const bytes = document.get(this.#identifier);
     return bytes && single(bytes);
   }
@@ -64,22 +57,18 @@ export class ValueReader {
   /** A boolean is a tag too, but only if it stands alone. */
   tags(document: SearchDocument): Reading<Buffer> {
     if (document.kind === 'HASH') return this.strings(document);
-    const nodes = this.#nodesIn(document);
+    const nodes = document.select(this.#identifier);
     const only = nodes.length === 1 ? nodes[0] : undefined;
     return only && json.isBoolean(only) ? single(json.textOf(only)) : valuesOf(nodes, STRINGS);
   }
 
   numbers(document: SearchDocument): Reading<number> {
-    if (document.kind === 'JSON') return valuesOf(this.#nodesIn(document), NUMBERS);
+    if (document.kind === 'JSON') return valuesOf(document.select(this.#identifier), NUMBERS);
     const bytes = document.get(this.#identifier);
     if (bytes === undefined) return undefined;
     const value = doubleOf(bytes);
     if (value !== undefined) return single(value);
     return `Invalid numeric value: '${bytes.toString('latin1', 0, QUOTED_BYTES_MAX)}'`;
-  }
-
-  #nodesIn(document: JsonDocument): readonly json.Node[] {
-    return this.#path === undefined ? [] : document.select(this.#path);
   }
 }
 

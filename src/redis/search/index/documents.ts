@@ -10,12 +10,14 @@ import { type ReadView, WriteSet } from '../../keyspace/write-set.ts';
 import { Hash } from '../../types/hash/hash.ts';
 import { withTimes } from '../../types/hash/timed-hash.ts';
 import { hashType } from '../../types/hash/type.ts';
-import { Budget } from '../../types/json/budget.ts';
+import { Budget, BYTES_A_STEP } from '../../types/json/budget.ts';
 import { Document } from '../../types/json/document/document.ts';
 import { select } from '../../types/json/path/selection.ts';
 import { jsonType } from '../../types/json/type.ts';
 import type { Definition } from '../definition/definition.ts';
 import type { HashDocument, JsonDocument, SearchDocument } from '../document.ts';
+import { pathOf } from '../paths.ts';
+import { searchError } from '../errors.ts';
 
 /** What a key of database 0 holds, also if it has expired. */
 export const entryAt = (name: Key, view: ReadView): Entry | undefined =>
@@ -63,12 +65,34 @@ function hashOf(name: Key, data: WriteSet): HashDocument {
   };
 }
 
+/** All paths of one document are evaluated without a pause. Their limit counts steps, so that it is the same at every replica. */
+const STEPS_MAX = 1 << 22;
+
+/** Parsing one byte of a path takes as long as reading so many bytes of a document. */
+const PARSING_COST = 2 * BYTES_A_STEP;
+
+const TOO_MANY_STEPS = searchError(`LIMIT the JSON paths take more than ${STEPS_MAX} steps in one document`);
+
+class DocumentBudget extends Budget {
+  #spentSteps = 0;
+
+  override spend(bytes = 0): void {
+    this.#spentSteps += 1 + bytes / BYTES_A_STEP;
+    if (this.#spentSteps > STEPS_MAX) throw TOO_MANY_STEPS;
+    super.spend(bytes);
+  }
+}
+
 function jsonOf(name: Key, entry: Entry, data: WriteSet): JsonDocument {
   const document = new Document(name, entry, data);
-  const budget = new Budget(data);
+  const budget = new DocumentBudget(data);
   return {
     kind: 'JSON',
     text: () => document.text(),
-    select: ({ steps }) => select(document.root, steps, budget),
+    select(text) {
+      const path = pathOf(text);
+      budget.spend(text.length * PARSING_COST);
+      return path === undefined ? [] : select(document.root, path.steps, budget);
+    },
   };
 }

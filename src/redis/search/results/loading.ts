@@ -1,11 +1,9 @@
 /** Reads the values of properties from documents, for RETURN, LOAD and SORTBY. */
 import { noteProgress } from '../../../common/progress.ts';
-import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { doubleOf } from '../../commands/parse/double.ts';
 import * as nodes from '../../types/json/document/node.ts';
 import type { Node } from '../../types/json/document/node.ts';
-import { parsePath } from '../../types/json/path/parser.ts';
 import { listed } from '../../types/json/text/joining.ts';
 import { unquoted } from '../../types/json/text/strings.ts';
 import { type Definition, type Field, fieldNamed } from '../definition/definition.ts';
@@ -83,11 +81,10 @@ function hashLoaderOf(identifier: string, field: Field | undefined): Loader {
 }
 
 function jsonLoaderOf(identifier: string, field: Field | undefined, isMultiValued: boolean): Loader {
-  const path = identifier.startsWith('$') ? parsePath(Buffer.from(identifier, 'latin1')) : undefined;
-  if (path === undefined || path instanceof Failure) return () => undefined;
+  if (!identifier.startsWith('$')) return () => undefined;
   const isSortable = field?.flags.has('SORTABLE') === true;
   return (document) => {
-    const matches = document.kind === 'JSON' ? document.select(path) : [];
+    const matches = document.kind === 'JSON' ? document.select(identifier) : [];
     const [first] = matches;
     if (first === undefined) return undefined;
     if (!isMultiValued) return valueOf(first);

@@ -4,6 +4,7 @@ import type { Pattern } from '../query/query.ts';
 import type { SearchSettings } from '../settings.ts';
 import type { Work } from '../work.ts';
 import type { Dictionary } from './dictionary.ts';
+import { searchError } from '../errors.ts';
 
 export interface Expansion {
   readonly ids: number[];
@@ -14,6 +15,9 @@ export interface Expansion {
 /** A step reads so many bytes, where each text counts some more than it has. */
 const BYTES_PER_STEP = 16_384;
 const BYTES_PER_TEXT = 48;
+
+/** Matching a wildcard with `?` takes time in proportion to the pattern's length times the text's. */
+const WILDCARD_BYTES_MAX = 1_024;
 
 export function* expand(
   dictionary: Dictionary,
@@ -69,6 +73,8 @@ function testOf({ kind, text }: Pattern): (candidate: string) => boolean {
   if (kind === 'infix') return matcherOf(`*${text.replace(/[*?[\\]/g, '\\$&')}*`);
   const glob = text.replace(/\\[^]|\[/g, (found) => (found === '[' ? '\\[' : found));
   if (!glob.includes('?')) return matcherOf(glob);
+  if (text.length > WILDCARD_BYTES_MAX)
+    throw searchError(`LIMIT a wildcard with ? has at most ${WILDCARD_BYTES_MAX} bytes`);
   const matches = matcherOf(decoded(glob));
   return (candidate) => matches(decoded(candidate));
 }

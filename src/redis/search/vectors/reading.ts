@@ -1,5 +1,4 @@
 /** Reads the vectors of one field from documents, with RediSearch's words for those that cannot be indexed. */
-import { Failure } from '../../../common/reply.ts';
 import {
   childAt,
   countOf,
@@ -13,11 +12,11 @@ import {
   isString,
   type Node,
 } from '../../types/json/document/node.ts';
-import { parsePath } from '../../types/json/path/parser.ts';
-import { isStatic, type Path } from '../../types/json/path/path.ts';
+import { isStatic } from '../../types/json/path/path.ts';
 import type { VectorField } from '../definition/definition.ts';
 import type { JsonDocument, SearchDocument } from '../document.ts';
 import { decodeVector, ELEMENT_TYPES, vectorBytesOf } from './elements.ts';
+import { pathOf } from '../paths.ts';
 
 /** The elements of all vectors that a document has in one field, one vector behind the other. A JSON null gives none. */
 export type Vectors = Float64Array;
@@ -26,7 +25,6 @@ const NOT_A_VECTOR = 'Invalid JSON type: a VECTOR field needs an array of number
 
 export class VectorReader {
   readonly #field: VectorField;
-  #path: Path | Failure | undefined;
 
   constructor(field: VectorField) {
     this.#field = field;
@@ -43,9 +41,9 @@ export class VectorReader {
   }
 
   #readJson(document: JsonDocument): Vectors | undefined | string {
-    const path = (this.#path ??= parsePath(Buffer.from(this.#field.identifier, 'latin1')));
-    if (path instanceof Failure) return undefined;
-    const nodes = document.select(path);
+    const path = pathOf(this.#field.identifier);
+    if (path === undefined) return undefined;
+    const nodes = document.select(this.#field.identifier);
     const [node] = nodes;
     if (node === undefined) return undefined;
     if (nodes.length > 1 || isNull(node)) return this.#vectorsOf((visit) => nodes.every(visit));

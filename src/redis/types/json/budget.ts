@@ -14,7 +14,7 @@ const TOO_SLOW = limit('the JSON path takes more processor time than --script-ti
 
 /** The number of steps between checks of the clock. Most commands take fewer, and never read the clock. */
 const STEPS_BETWEEN_CHECKS = 256;
-const BYTES_A_STEP = 1_024;
+export const BYTES_A_STEP = 1_024;
 
 const MATCHES_MAX = 1 << 22;
 

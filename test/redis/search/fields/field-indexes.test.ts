@@ -9,13 +9,18 @@ import { Budget } from '../../../../src/redis/types/json/budget.ts';
 import { nodeOf } from '../../../../src/redis/types/json/document/node.ts';
 import { select } from '../../../../src/redis/types/json/path/selection.ts';
 import { accountOf, finished, scopeOf } from '../structures/scopes.ts';
+import { pathOf } from '../../../../src/redis/search/paths.ts';
 
 function documentOf(kind: 'HASH' | 'JSON', members: object): SearchDocument {
   if (kind === 'HASH')
     return { kind, all: () => [], get: (name) => (name in members ? Buffer.from(members[name]) : undefined) };
   const text = Buffer.from(JSON.stringify(members));
   const budget = new Budget({ timer: () => () => false });
-  return { kind, text: () => text, select: ({ steps }) => select(nodeOf(text), steps, budget) };
+  return {
+    kind,
+    text: () => text,
+    select: (path) => (pathOf(path) ? select(nodeOf(text), pathOf(path).steps, budget) : []),
+  };
 }
 
 /** Indexes a document for each value, which it has as `v`, beside the tag `t`. The results are about the first field. */

@@ -12,6 +12,7 @@ import { advance, type Work } from '../../../../src/redis/search/work.ts';
 import { Budget } from '../../../../src/redis/types/json/budget.ts';
 import { nodeOf } from '../../../../src/redis/types/json/document/node.ts';
 import { select } from '../../../../src/redis/types/json/path/selection.ts';
+import { pathOf } from '../../../../src/redis/search/paths.ts';
 
 const newAccount = (): MemoryAccount =>
   new MemoryAccount({ bytes: 0, bytesMax: Infinity, refusal: searchError('full') });
@@ -46,7 +47,8 @@ export function jsonOf(value: unknown): SearchDocument {
   return {
     kind: 'JSON',
     text: () => text,
-    select: ({ steps }) => select(nodeOf(text), steps, new Budget({ timer: () => () => false })),
+    select: (path) =>
+      pathOf(path) ? select(nodeOf(text), pathOf(path).steps, new Budget({ timer: () => () => false })) : [],
   };
 }
 

@@ -1,0 +1,37 @@
+/**
+ * Parses the JSON paths that definitions and queries name. A parsed path takes a hundred times the memory of its text, so they
+ * keep only the texts, and this bounded cache is the only place that keeps parsed paths.
+ */
+import { Failure } from '../../common/reply.ts';
+import { parsePath } from '../types/json/path/parser.ts';
+import type { Path } from '../types/json/path/path.ts';
+import { searchError } from './errors.ts';
+
+const PATH_BYTES_MAX = 16 << 10;
+const CACHED_BYTES_MAX = 256 << 10;
+
+const cache = new Map<string, Path | Failure>();
+let cachedBytes = 0;
+
+export function checkPathLength(text: string): void {
+  if (text.length > PATH_BYTES_MAX)
+    throw searchError(`LIMIT a JSON path of search has at most ${PATH_BYTES_MAX} bytes`);
+}
+
+/** Returns undefined if the path is malformed. @throws Refusal if it is too long. */
+export function pathOf(text: string): Path | undefined {
+  checkPathLength(text);
+  const path = cache.get(text) ?? parseAndCache(text);
+  return path instanceof Failure ? undefined : path;
+}
+
+function parseAndCache(text: string): Path | Failure {
+  if (cachedBytes > CACHED_BYTES_MAX) {
+    cache.clear();
+    cachedBytes = 0;
+  }
+  const path = parsePath(Buffer.from(text, 'latin1'));
+  cache.set(text, path);
+  cachedBytes += text.length;
+  return path;
+}
