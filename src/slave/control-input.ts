@@ -68,7 +68,7 @@ const hearing: Hearing = {
     const { scripts } = state.config;
     state.usersVersion = version;
     state.move = isUnderWay(move) ? move : undefined;
-    // As in Redis, a dump is loaded whole, and a replica evicts nothing.
+    // As in Redis, nothing is evicted while loading a dump, or during a move (which acts like a Redis replica).
     state.maxmemory = isLoading(dump) || isUnderWay(move) ? NO_MAXMEMORY : maxmemory;
     scripts.libraries = librariesFrom(libraries, scripts.libraries);
     state.extra.push({ kind: 'users', lines });
@@ -172,7 +172,7 @@ function onRegistered(state: State, { clusterId, view, tendsDamage = false }: Of
   state.extra.push({ kind: 'view-changed', view: state.view });
 }
 
-/** Tells a coordination server that was away what became of its orders. */
+/** After registering, reports the results of earlier instructions, which the coordination server may have missed. */
 function tellWhatIs(state: State): void {
   const { out } = state.host;
   if (state.usersVersion !== undefined) out.tell({ kind: 'users-heard', version: state.usersVersion });

@@ -1,8 +1,9 @@
 /**
- * An owner deletes the keys of a database that FLUSHDB has discarded (`redis/keyspace/database-map.ts`), a part at a time. The map
- * says what is left to do, so any later owner goes on.
+ * The owner deletes, in batches, the keys of a database that FLUSHDB has discarded (`redis/keyspace/database-map.ts`).
+ * The database map records what is left to do, so a later owner can continue.
  *
- * Invariant: a database loses its mark only after a pass that has found none of its keys committed. No key is added to it (W11).
+ * Invariant: a database stays marked as discarded until a pass finds no committed key in it. No key is added to it
+ * (W11).
  */
 import { DATABASE_MAP_KEY } from '../redis/keyspace/database-map.ts';
 import { WriteSet } from '../redis/keyspace/write-set.ts';
@@ -43,7 +44,7 @@ function clearingOf(role: Owner, database: number): Clearing {
 
 function deletePart(writeSet: WriteSet, clearing: Clearing, part: SnapshotPart): void {
   const { databaseMap } = writeSet;
-  // Expired keys are deleted like the others, also during a move in.
+  // Delete expired keys too, even during an inbound move, which otherwise keeps them.
   writeSet.isFromSource = true;
   for (const { key } of part.records) writeSet.delete(databaseMap.nameFor(key));
   clearing.after = part.next;

@@ -25,7 +25,7 @@ export function spreadElected(state: State): void {
   for (const slave of links.keys()) host.out.send(slave, { kind: 'elected', items });
 }
 
-/** Adds what the coordination server needs to recognize another history (N6). */
+/** Adds the log positions that the coordination server needs to detect a divergent history (N6). */
 function withLog({ replicas }: State, item: AdoptedConfiguration): HeldPartition {
   const replica = replicas[item.partition];
   const elected = replica?.role.kind === 'owner' ? replica.role.elected : undefined;

@@ -1,6 +1,6 @@
 /**
- * How much a slave takes at once, or lets wait. The simulated world has short values and few clients, so it lowers these
- * limits: otherwise it would never reach one.
+ * A slave's batch and queue limits. The simulation lowers them, since its short values and few clients would never
+ * reach them.
  */
 import { RECORD_BYTES_MAX } from '../redis/commands/limits.ts';
 
@@ -35,7 +35,7 @@ export interface Limits {
    * commit.
    */
   readonly smallStoreBytes: number;
-  /** One transaction deletes this much of an obsolete table. A checkpoint waits for at most one. */
+  /** How much of an obsolete table one transaction deletes. A checkpoint waits for at most one such transaction. */
   readonly clearingSlice: { readonly keys: number; readonly bytes: number };
   /** The number of small records, or of KiB, that one slice of the scrub reads: a millisecond or two of work. */
   readonly scrubRecords: number;

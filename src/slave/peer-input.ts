@@ -1,5 +1,5 @@
 /**
- * Messages from peers: each one goes to the replica that it is about, if its sender may speak about that.
+ * Routes each peer message to its replica, after checking the sender.
  *
  * A message counts only if its sender is a member, and has the store that the configuration names (N3). Everything else
  * is dropped. The sender asks again, and its own view will have caught up by then.
@@ -124,7 +124,7 @@ const hearing: Hearing = {
   },
   candidacy(state, { from }, { items }) {
     const { host } = state;
-    // A slave that has not heard yet that it is a member has a vote, too (R6). The candidate knows whom it has asked.
+    // A slave may vote before it has learnt that it is a member (R6). The candidate checks who is eligible.
     for (const item of items)
       if (isPartition(state, item.partition))
         host.protocol.elections?.onCandidacy(replicaAt(state, item.partition), from, item, host);
@@ -191,7 +191,7 @@ function sharedAt({ replicas }: State, { from, store }: Speaker, index: Partitio
   return replica !== undefined && isMember(replica, from, store) ? replica : undefined;
 }
 
-/** The replica, if its owner copies it to the sender. */
+/** The replica, if this slave is copying the partition to the sender. */
 function taughtAt({ replicas }: State, { from, store }: Speaker, index: Partition): Replica | undefined {
   const replica = replicas[index];
   const learner = replica && growOf(replica)?.learner.member;

@@ -14,13 +14,16 @@ export const RETIRED_KEEP_MS = 300_000;
 const BACKLOG_SHARE = 0.25;
 const BACKLOG_BYTES_MIN = 2 ** 30;
 
-/** Entries go to the backlog in batches of this share of what is kept, so that those of a partition lie together. */
+/**
+ * Entries move to the backlog in batches of this fraction of `logKeepBytes`, so that a partition's entries are
+ * contiguous.
+ */
 const BATCH_SHARE = 1 / 16;
 
 /** How long after an archiver was last heard the backlog keeps the entries that it lacks. */
 const ARCHIVER_KEEP_MS = 24 * 3_600_000;
 
-/** With several archivers, the one that is behind counts as long as it is heard. */
+/** With several archivers, the slowest one's position counts until it has been silent for this long. */
 const ARCHIVER_HEARD_MS = 5_000;
 
 /** An archiver has stored the logs up to these positions. */
@@ -50,7 +53,7 @@ export function trimLog(state: State, replicas: readonly Replica[]): void {
   else backlog.trim(bytesMax);
 }
 
-/** Returns up to where each log in memory may be dropped. */
+/** Trims the WAL. Returns, for each replica, the last entry that its in-memory log may drop. */
 function dropRecords(state: State, keepBytes: number): ReadonlyMap<Replica, number> {
   const { records, replicas, host } = state;
   const isCheckpointed = (index: number, seq: number): boolean => {
@@ -83,7 +86,9 @@ function learnerSeqOf(replica: Replica): number {
   return grow === undefined ? Infinity : Math.max(grow.learner.acked, grow.begin.seq);
 }
 
-/** A slave that has come back may have to wait for its turn, so the backlog outlasts its absence. */
+/**
+ * Whether another slave may need the backlog. Stays true for a while after its return, since its resync may be queued.
+ */
 function isBacklogForSlave(state: State, replicas: readonly Replica[]): boolean {
   const { host, view } = state;
   if (host.backlog === undefined || view === undefined || host.isLowOnSpace) return false;

@@ -3,8 +3,8 @@
  *
  *     a pass is due ─► each table in turn, a slice at a time (`tables/table-scrub.ts`) ─► rest until the next interval
  *
- * Little data is read once in each interval. With more, one pass follows the other, and the rests between slices keep it to a
- * small share of the loop's time. A slice that is slow, because its pages come from the disk, makes the next ones smaller.
+ * A small store is read once per interval. In a large store, passes run back to back, and pauses between slices limit
+ * them to a small share of the event loop's time. After a slow slice, such as one read from disk, slices get smaller.
  */
 import { after, type Instant } from '../common/time.ts';
 import { isAnyChecked } from './migration/source-check.ts';
@@ -28,7 +28,10 @@ const YIELD_FACTOR = 5;
 const SLOW_SLICE_MS = 10;
 const SHARE_MIN = 1 / 16;
 
-/** To be called at the beginning of each step. The time since the last slice began is the most that it can have taken. */
+/**
+ * Adapts the slice size and the pause. Call it at the start of each step: the time since the last slice began bounds
+ * its duration.
+ */
 export function timeSlice({ scrub, host: { now, damage } }: State): void {
   if (scrub.slicedAt === undefined) return;
   const tookMs = now - scrub.slicedAt;
@@ -39,7 +42,10 @@ export function timeSlice({ scrub, host: { now, damage } }: State): void {
   scrub.dueAt = after(now, Math.min(REST_MS_MAX, factor * restMs));
 }
 
-/** When a tick has something to do. During a checkpoint of the table, the end of the checkpoint wakes the scrub instead. */
+/**
+ * When the scrub next needs a tick. If the table is being checkpointed, the end of the checkpoint wakes the scrub
+ * instead.
+ */
 export function scrubDueAt(state: State): Instant {
   const { scrub, host } = state;
   if (scrub.slicedAt !== undefined || host.damage?.isSurveyed === false || isAnyChecked(host))
@@ -47,7 +53,10 @@ export function scrubDueAt(state: State): Instant {
   return scrub.dueAt > host.now ? scrub.dueAt : after(host.now, REST_MS_MAX);
 }
 
-/** To be called on each tick, and when a checkpoint is durable. So checkpoints that follow each other closely leave room for a slice. */
+/**
+ * Scrubs one slice if due. Call it on each tick and after each checkpoint, so that back-to-back checkpoints cannot
+ * starve it.
+ */
 export function scrubSome(state: State): void {
   const { scrub, host, replicas } = state;
   takeAudit(state);
@@ -91,6 +100,8 @@ function end(state: State): void {
   state.isReportDue = true;
 }
 
-/** A damaged slave's checkpoint may never end. If it is abandoned, another pass begins. */
+/**
+ * Skips a damaged slave's table during a checkpoint, which may never end. Abandoning the checkpoint starts a new pass.
+ */
 const isWorthScrubbing = ({ isStored, isDamaged, checkpointing }: Table, { damage }: Host): boolean =>
   isStored && !isDamaged && (checkpointing === undefined || damage === undefined);

@@ -2,8 +2,8 @@
  * The sweep: an owner removes keys and fields that have expired and that nobody asks for, the pages of collections that are gone, and
  * the keys of discarded databases.
  *
- * One budget serves all partitions of a slave, in turn. While a sweep uses it up the next one follows soon, so a single partition
- * keeps up with its writers, and clients are served in between. A removal is a write like any other (W4).
+ * A slave's partitions share one budget, round-robin. If a sweep exhausts it, the next sweep follows soon, so even a
+ * single partition keeps up with its writers, and clients are served in between. A removal is a normal write (W4).
  */
 import { ABANDONED, databaseOf, hashOfNote, isFieldNote, type Key, keyIn, nameOf } from '../common/ids.ts';
 import { noteProgress } from '../common/progress.ts';
@@ -40,8 +40,8 @@ const SWEEP_EVERY_MS = 80;
 const pauseOf = ({ sweep }: State): number => (sweep.isBehind ? URGENT_TICK_MS : SWEEP_EVERY_MS);
 
 /**
- * During CLIENT PAUSE and a move in (T2), only abandoned pages are removed. A slave without a view does not know whether there is
- * a move.
+ * During CLIENT PAUSE and an inbound move (T2), only abandoned pages are removed. A slave without a view must assume a
+ * move.
  */
 const removesPagesOnly = ({ move, view, areClientsPaused }: State): boolean =>
   areClientsPaused || view === undefined || keepsExpired(move);

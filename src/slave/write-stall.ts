@@ -46,7 +46,7 @@ const areCheckpointsBehind = (state: State): boolean =>
 export const isStalled = (state: State): boolean =>
   areCheckpointsBehind(state) && (hasTooManyKeys(state.host) || !isLittleWaiting(state));
 
-/** Whether one checkpoint that is under way has nearly all that is held or logged. */
+/** Whether a single running checkpoint holds nearly all the data in memtables and uncommitted entries. */
 function isLittleWaiting(state: State): boolean {
   const little = scaledToMemory(LITTLE_BYTES);
   let bytes = state.host.heldBytes;

@@ -41,9 +41,7 @@ function withLast({ replicas }: State, held: HeldPartition): HeldPartition {
   return { ...held, last: { epoch: applied.epoch, seq: applied.seq, stamp } };
 }
 
-/**
- * Whether the cluster has other live slaves, as far as this one has heard. If not, nothing can have changed without it.
- */
+/** Whether the view lists other live slaves. If not, the cluster cannot have changed without this slave. */
 export const hasOthers = ({ view, config }: State): boolean =>
   [...(view?.slaves.values() ?? [])].some(({ id, stage }) => id !== config.self.slave && stage !== 'dead');
 
@@ -54,8 +52,8 @@ export function holdsAnyLease(state: State, now: Instant): boolean {
 }
 
 /**
- * Which partitions clients may read here, and since which configuration. When that changes, they may have missed
- * changes of keys that they have read before.
+ * A fingerprint of the partitions that are readable here, with their epochs. When it changes, client-side caches may
+ * have missed invalidations.
  */
 export const readableOf = (state: State, now: Instant): string =>
   replicasOf(state)

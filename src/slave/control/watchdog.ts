@@ -1,12 +1,13 @@
 /**
- * Watchdog: tells from the outside whether a main loop that is late works or hangs (B1). The heartbeat worker runs it.
+ * Watchdog: decides whether a late main loop is busy or hung (B1). It runs in the heartbeat worker.
  *
  *     its timer runs in time          the loop turns
  *     late, and work is noted         busy: that counts as a turn, and others wait for it (B2)
  *     late, and nothing is noted      it hangs: the loop counter stands still, and the slave is declared dead
  *
- * Long work leaves much garbage, and the collector notes no progress. So a loop may pause for as long as it has lately been busy.
- * A large command has an allowance of processor time. An ordinary one has neither, and a hang in it is found within a failure timeout.
+ * Long work leaves much garbage, and garbage collection notes no progress. So the loop may pause for as long as it was
+ * recently busy. A large command also gets an allowance of processor time. An ordinary command gets no such grace, so
+ * its hang is detected within a failure timeout.
  */
 import type { Progress } from '../../common/progress.ts';
 
@@ -26,7 +27,7 @@ export interface Usage {
 
 /** What heartbeats report about the main loop. */
 export interface Verdict {
-  /** How often the loop was found at work. It adds to the turns of the loop. */
+  /** The number of checks that found the loop working. Heartbeats add this to the loop counter. */
   readonly steps: number;
   readonly isBusy: boolean;
   /** The fingerprint of the command that is to blame if the slave dies now (B4); 0: none. */

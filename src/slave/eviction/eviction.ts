@@ -6,10 +6,10 @@
  *                                                                      └─► nothing can go: OOM, if it needs space
  *
  * An eviction is a deletion in the log like any other, so no replica chooses for itself, and no failover brings the key back.
- * The pages of an evicted collection, and the keys of a discarded database, go before the next victim does.
- * Otherwise other keys would pay for them. A low disk evicts nothing.
+ * The pages of an evicted collection, and the keys of a discarded database, are deleted before the next victim is
+ * chosen. Otherwise live keys would be evicted to make up for them. Low disk space causes no eviction.
  *
- * Invariant: a write that needs space begins only while no more is used than the share and the backlog.
+ * Invariant: a write that needs space begins only while usage is within the share plus `Share.backlogSizeBytes`.
  */
 import { invariant } from '../../common/invariant.ts';
 import { supports } from '../../common/feature-version.ts';

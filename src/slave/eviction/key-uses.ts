@@ -2,8 +2,8 @@
  * When the keys of a partition were last used, and how often. Only its owner knows that, and only in memory: reads write nothing,
  * and the next owner begins anew.
  *
- * The counter is that of Redis. It rises ever more rarely (`lfu-log-factor`), falls by one in each `lfu-decay-time`, and is kept
- * only under an `lfu` policy. Under an `lrm` policy only a change is a use.
+ * The frequency counter is Redis' logarithmic one (`lfu-log-factor`). It falls by one per `lfu-decay-time`, and is kept
+ * only under an `lfu` policy. Under an `lrm` policy only writes count as uses.
  *
  * Invariant: no key is said to be idle for longer than it is (protocol, C4).
  */

@@ -1,5 +1,5 @@
 /**
- * A slave's share of `maxmemory`, and how much of it is used. It exists only while there is a bound.
+ * A slave's share of `maxmemory`, and how much of it is used. A `Share` exists only while `maxmemory` is set.
  *
  * The share is proportional to the partitions that the slave owns, and any of them may use all of it. With a share per
  * partition, one `{tag}` would cause evictions in an empty cluster. A briefly closed partition still counts, or the
@@ -68,7 +68,7 @@ export class Share {
     this.#usedBefore = Infinity;
   }
 
-  /** Follows changes of the bound, and of who owns what. */
+  /** Recomputes the share after a change of `maxmemory` or of partition ownership. */
   refresh({ configurations, settings }: View, replicas: readonly (Replica | undefined)[]): void {
     const { self } = this.#host;
     const owned = replicas.filter(

@@ -3,7 +3,8 @@
  *
  *     counted once: the store's sum + the memtables + uncommitted writes ─► then each write of the owner adds its difference
  *
- * So it never waits for a checkpoint. That costs a look-up for each written key, and is done only under `maxmemory`.
+ * The tally therefore never waits for a checkpoint. It costs a lookup per written key, so it is kept only under
+ * `maxmemory`.
  *
  * Invariant: while `isCurrent` and the partition is open, a new count would give the same numbers.
  */
@@ -28,7 +29,7 @@ export class Tally {
   /** The number of keys that clients see, and how many of them expire. */
   keys = 0;
   expiring = 0;
-  /** The notes of pages that are still to be removed (`abandonment`). */
+  /** The marker keys of abandoned pages that are still to be removed (`abandonment`). */
   readonly abandoned = new Set<Key>();
   readonly #store: TableStore;
   readonly #role: Role;

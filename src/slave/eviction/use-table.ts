@@ -3,10 +3,10 @@
  *
  *     a slot:   i32 hash (0: empty) │ i24 second hash │ u8 counter │ f64 time
  *
- * A key is known by 56 bits of hashes alone, so that its length costs nothing. Each look-up is about the key that was last
- * given to `aim` or `aimAt`.
+ * A key is identified only by 56 bits of hashes, so that its length costs nothing. Operations apply to the key last
+ * selected with `aim` or `aimAt`.
  *
- * Invariant: no key that it has dropped for lack of room has a later time than `droppedAt`.
+ * Invariant: no key that was dropped for lack of room has a later time than `droppedAt`.
  */
 import type { Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';

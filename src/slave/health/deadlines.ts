@@ -1,9 +1,9 @@
 /**
  * While a sick machine is found and replaced, requests wait instead of failing (protocol U8).
  *
- * That takes longer than after a death: the symptom must last, and a sick leader must be replaced first. So from the first sign
- * of it, deadlines are put off as for a busy slave (B2), but only for one `--request-timeout`. This is for symmetric
- * mode, whose clients have no other server to go to.
+ * Replacing a sick machine takes longer than replacing a dead one: the symptom must persist, and a sick leader must be
+ * replaced first. So from the first symptom, deadlines are extended as for a busy slave (B2), for at most one
+ * `--request-timeout`. This applies only in symmetric mode, whose clients have no other server to go to.
  */
 import { isSlowing } from '../../common/message/health.ts';
 import { after, NEVER } from '../../common/time.ts';
@@ -13,7 +13,7 @@ import type { State } from '../state.ts';
 /** How long to wait for a leadership transfer: far longer than it takes, but less than the request timeout. */
 const TRANSFER_MS = 2_000;
 
-/** The disk has become nearly full, or is no longer. That is reported at once. */
+/** Handles a change between low and sufficient disk space, and has it reported at once. */
 export function onSpace(state: State, isLow: boolean): void {
   const { host, view } = state;
   if (isLow === host.isLowOnSpace) return;

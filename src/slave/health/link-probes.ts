@@ -52,7 +52,9 @@ export class LinkProbes {
     this.#closedSince ??= now;
   }
 
-  /** The answer to a question that was sent at `echo`. Earlier probes have arrived, or will never be answered. */
+  /**
+   * Records the reply to the ping sent at `echo`. This also completes earlier probes, which have arrived or are lost.
+   */
   answered(echo: number, now: Instant): void {
     const done = this.#sentAt.filter((at) => at <= echo).map((at) => ({ ms: now - at, endedAt: now }));
     if (done.length === 0) return;

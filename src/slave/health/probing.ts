@@ -4,8 +4,9 @@
  *     the disk    an empty commit, which shares its fsync with whatever is written then
  *     a link      a ping that fills more than one packet, and asks for nothing
  *
- * It probes once for each heartbeat while clients use it or a slave is sick. A sick slave holds nothing, so only probes can
- * show that it is well again. Otherwise it reports only its clock, and seldom. This file draws no conclusions.
+ * Probes run once per heartbeat while clients are active or any slave is sick. A sick slave holds no partitions, so
+ * only probes can show its recovery. An idle slave reports only its clock, and seldom. This file does not judge the
+ * results.
  */
 import { epoch, partition, type SlaveId } from '../../common/ids.ts';
 import { isBlocking, type LinkDelay } from '../../common/message/health.ts';
@@ -52,13 +53,16 @@ export function tendHealth(state: State): void {
   } else if (host.now >= after(health.reportedAt, IDLE_REPORT_MS)) reportHealth(state);
 }
 
-/** A slave that is suspected answers at once. That shows whether only its heartbeats are lost (U5). */
+/**
+ * Updates health state from a new view. A suspected slave reports at once, to show whether only its heartbeats are lost
+ * (U5).
+ */
 export function noteView(state: State, view: View): void {
   const records = [...view.slaves.values()];
   state.health.isAnySick = records.some(({ sick, stage }) => sick !== undefined && stage !== 'dead');
   const own = view.slaves.get(state.host.self.slave);
   state.host.isSick = own?.sick !== undefined;
-  // Clients of a ring reach an owner by themselves, whatever the coordination server thinks of it.
+  // Outside symmetric mode, clients can reach an owner directly, even if it was declared dead.
   const needsGateways = isSymmetric(view.settings);
   const unwell = records.filter(({ sick, stage }) => isBlocking(sick) || (needsGateways && stage === 'dead'));
   state.host.unwell = new Set(unwell.map(({ id }) => id));
@@ -67,7 +71,7 @@ export function noteView(state: State, view: View): void {
   if (own?.stage === 'suspect') reportHealth(state);
 }
 
-/** The readings of the clocks are replaced when the report is sent (`common/clocks/cluster-wall.ts`). */
+/** Sends a health report. The I/O layer replaces its clock readings (`common/clocks/cluster-wall.ts`). */
 export function reportHealth(state: State): void {
   const { health, host } = state;
   if (!state.isRegistered) return;
@@ -85,7 +89,10 @@ export function reportHealth(state: State): void {
   host.out.tell({ kind: 'health', atMs: now, wallMs: wall, systemWallMs: wall, diskMs, links, nextMs });
 }
 
-/** Reads alone cause no fsync. When writes have ended, the probe takes the last commit mark to the disk. */
+/**
+ * Times a commit. Skipped under read-only load, to avoid fsyncs. After the last write, the probe also stores the commit
+ * mark.
+ */
 function probeDisk(state: State): void {
   const { health, host, commitMarks } = state;
   const isWriting =

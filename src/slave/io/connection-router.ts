@@ -1,5 +1,5 @@
 /**
- * Leads each connection to the dispatcher that serves it.
+ * Routes each connection to the dispatcher that serves it.
  *
  *     a server, whose first command is PIAZZA GATEWAY, READER or RELAY ─► the slave
  *     a client at the port for reads                                  ─► the slave, unless the gateway stands for one Redis
@@ -34,7 +34,7 @@ export class ConnectionRouter implements RespHandler {
     this.#slave = slave;
   }
 
-  /** From now on this gateway serves clients. Those that are here already are closed, and will come back. */
+  /** Routes clients to this gateway from now on. Clients of another dispatcher are disconnected, and will reconnect. */
   open(gateway: RespHandler, takesReaders: boolean): void {
     this.#gateway = gateway;
     this.#takesReaders = takesReaders;
@@ -56,7 +56,7 @@ export class ConnectionRouter implements RespHandler {
     return isForReads && !this.#takesReaders ? this.#slave : (this.#gateway ?? this.#slave);
   }
 
-  /** The process stops. Clients get the answers to the commands that were taken, and then only the end of the connection. */
+  /** At shutdown, closes client connections once their pending commands are answered. */
   dismiss(): void {
     this.#isDismissing = true;
     for (const [connection, { isServer }] of this.#clients) if (!isServer) connection.closeAfterReplies();

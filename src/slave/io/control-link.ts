@@ -36,7 +36,7 @@ export interface ControlEvents {
   /** A request from the server to this slave's journal voter. It may come whether or not the slave is registered. */
   question(question: Question, answer: (answer: Answer) => void): void;
   closed(): void;
-  /** `isLeaderInReach` has become false, or still is. */
+  /** Called after a failed dial or a closed link if `isLeaderInReach` is false. */
   unreachable(): void;
 }
 
@@ -112,9 +112,9 @@ export class ControlLink {
   readonly #unreached = new Set<Address>();
   /** The server that leads, as another one has told us. */
   #leader: Address | undefined;
-  /** Whom to ask next, unless the leader is known. */
+  /** The server to try next, unless the leader is known. */
   #first: Address | undefined;
-  /** Asks another server whether it leads, while the present one is silent. */
+  /** A trial connection that asks another server whether it leads, while the current server is silent. */
   #trial: 'none' | 'dialling' | Link = 'none';
   #cancelTimeout: (() => void) | undefined;
 
@@ -130,7 +130,7 @@ export class ControlLink {
     return this.#isRegistered;
   }
 
-  /** Whether the slave is registered, or may be again soon: it was, and another server of the list may take over. */
+  /** Whether the slave is registered, or was registered before and another listed server may still take over. */
   get isLeaderInReach(): boolean {
     if (this.#isRegistered) return true;
     const hasOthers = this.#servers.length > 1 && this.#registeredAt !== NEVER;
@@ -336,7 +336,7 @@ export class ControlLink {
     this.#events.message(message, { host: link.remoteAddress ?? host, port });
   }
 
-  /** The answer goes to whoever asked, and to nobody else. */
+  /** Passes a request to the journal voter, and answers on the link that the request came from. */
   #onQuestion(link: Link, question: Question | undefined): void {
     if (question === undefined) link.destroy('it sent an invalid message');
     else this.#events.question(question, (answer) => link.send(encodeKeeping(answer)));

@@ -5,8 +5,8 @@
  *     reserve ─ ─ ─╲─ ─ ─ ─ ─ ─ ─ ─ ─ ╱─ ─ ─
  *                   ╲________________╱          low: below the reserve
  *
- * The store's file does not shrink, but its unused pages are written again, so they count as free. The log cannot use them: half the
- * reserve must be free on the disk itself.
+ * The store's file never shrinks, but its unused pages are reused, so they count as free. The WAL cannot use those
+ * pages, so half the reserve must be free on the disk itself.
  *
  * The slave decides what follows from `low` (NOSPACE, no learner). The reserve is there so that everything already
  * accepted can be finished: the store's journal, and the transaction that copies its backlog into the tree, need up to
@@ -28,7 +28,7 @@ export interface DiskSpaceOptions {
   readonly growthBytes?: () => number;
   /** The data in memory that is waiting to be written to the store's file. */
   readonly heldBytes?: () => number;
-  /** Called with the first answer, and then whenever it changes. */
+  /** Called after the first check, and then whenever `isLow` changes. */
   readonly onChange: (isLow: boolean) => void;
   readonly onError: (error: Error) => void;
   /** Tests pass in their own clock and disk. */
@@ -47,7 +47,7 @@ const RECOVERED_SHARE = 1.25;
 /** The fraction of the reserve that must be free on the disk itself. */
 const ON_DISK_SHARE = 0.5;
 
-/** No disk fills faster than this. So the more space is left, the later the next look may be. */
+/** An upper bound on how fast a disk fills. The more space is left, the later the next check may be. */
 const FILLED_PER_MS = 2 * MIB;
 const LOOK_MS_MIN = 50;
 /** The check interval while space is low, or cannot be read. */
@@ -83,7 +83,7 @@ export function watchDiskSpace(options: DiskSpaceOptions): () => void {
       callOff = clock.after(error ? LOW_LOOK_MS : judge(stats), look);
     });
   };
-  /** Returns in how many ms to look again. */
+  /** Evaluates the free space, and returns the delay in ms until the next check. */
   const judge = (stats: FileSystemStats): number => {
     const { totalBytes, freeBytes: diskBytes } = spaceOf(stats);
     const freeBytes = Math.min(diskBytes, growthBytes()) + reusableBytes() - heldBytes();

@@ -40,7 +40,7 @@ export class FunctionOrders {
     this.#control = control;
   }
 
-  /** `by`: the client, as events name it. */
+  /** Requests a change of the libraries. `by` names the client in the event log. */
   async order(wanted: LibrariesChange, by: string): Promise<Refusal> {
     const change = JSON.stringify(wanted);
     if (change.length > CHANGE_LENGTH_MAX)

@@ -147,7 +147,7 @@ function beat(): void {
     suspect,
     isBusy: isBusy || writingMuch,
     loopCounter: loopCounter + steps,
-    // A busy loop does not hear that its commits are done.
+    // A busy loop cannot process commit completions, so commits may only seem hung.
     commitHung: commitHung && !isBusy,
     ...identity,
   });

@@ -1,6 +1,6 @@
 /**
- * A slave's replica of the metadata log (journal), or the place for one: a store of its own, in a directory beside the
- * data. It always waits for the disk, whatever the slave's `--durability`.
+ * A slave's replica of the metadata log (journal), which may still be empty: a separate store in a subdirectory. Its
+ * commits always fsync, whatever the slave's `--durability`.
  */
 import { join } from 'node:path';
 

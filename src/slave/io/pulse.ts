@@ -39,7 +39,9 @@ export interface PulseFacts {
   readonly unheard: readonly SlaveId[];
 }
 
-/** Members that elect their owner must hear that it is busy before their leases to it have run out. */
+/**
+ * Watchdog checks per heartbeat with elections. Members must learn that their owner is busy before its leases expire.
+ */
 const LOOKS_FOR_ELECTIONS = 4;
 
 /**
@@ -113,7 +115,7 @@ export class Pulse {
     this.#sender?.retarget(server);
   }
 
-  /** The main loop is at work, however long its turn takes. On a busy machine that may be a whole failure timeout. */
+  /** Signals that the main loop is alive in mid-turn. On a loaded host, one turn may last a whole failure timeout. */
   turned(): void {
     this.#sender?.counters.turn();
   }

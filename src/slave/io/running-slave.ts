@@ -48,13 +48,13 @@ export interface RunningSlave extends Running {
     readonly limitStrings: (bytesMax: number) => void;
   };
   readonly figures: OwnFigures | undefined;
-  /** Tells the leader at once that no probe may count on this slave any more. */
+  /** Tells the leader at once that this slave is stopping, so that health probes no longer count on it. */
   announceStop(): void;
   /** Asks that the partitions continue without this slave, which keeps its data and serves clients meanwhile. */
   stepDown(): void;
   readonly hasSteppedDown: boolean;
   /** Takes no more commands of clients. Resolves when those that it has taken are answered. */
   dismissClients(): Promise<void>;
-  /** Stops like `stop`, but hands nothing over. The cluster is told only if it has stepped down. */
+  /** Like `stop`, but without a drain. The cluster is notified only if this slave has stepped down. */
   close(): Promise<void>;
 }

@@ -93,7 +93,9 @@ export function checkNotFailed(dir: string): void {
   if (existsSync(join(dir, FAILED_FILE))) throw new BrokenStore(`it has failed before (${reasonIn(dir)})`);
 }
 
-/** Whether a store ended only because the disk was full. What it has called durable is there, and the next start goes on. */
+/**
+ * Whether a store failed only because the disk was full. Its durable data is then intact, and usable after a restart.
+ */
 export const lackedSpace = (error: Error): boolean =>
   error instanceof StoreFailure && error.reason === 'no-space';
 
@@ -112,7 +114,7 @@ export function failureLine({ config: { dir }, isOnlyMachine }: SlaveOptions, er
   return `the data in ${dir} can no longer be trusted: ${error.message}. ${advice}`;
 }
 
-/** Leaves a mark in the directory, unless it has one. Returns false if the disk does not accept it. */
+/** Writes the FAILED file, unless it exists. Returns false if the write fails. */
 export function markFailed(dir: string, why: string): boolean {
   try {
     if (!existsSync(join(dir, FAILED_FILE)))
@@ -133,8 +135,8 @@ function reasonIn(dir: string): string {
 }
 
 /**
- * Reads whose store this is, or names it if it is empty, and counts this start. That is durable when the promise
- * resolves.
+ * Reads the store's identity, or creates one for an empty store, and increments the start count. The identity is
+ * durable when the promise resolves.
  * @throws BrokenStore, OtherSlave, or an Error with a message for the operator.
  */
 export async function takeIdentity(

@@ -4,10 +4,11 @@
  *     backlog.1          backlog.2          memory
  *     │ p0 │ p1 │ p0 │   │ p1 │ p0 │   ─►   the log of p0, the log of p1
  *
- * Nothing depends on it: it is never flushed, a start deletes it, and what cannot be read costs a full sync. It does not know
- * who is away.
+ * Safety does not depend on the backlog: it is never fsynced, is deleted at startup, and a failed read only costs a
+ * full sync. This file does not know which replicas are away.
  *
- * Invariant: a partition's chunks have consecutive entries, and count only while they end where its log begins.
+ * Invariant: a partition's chunks have consecutive entries, and are valid only while they end where its in-memory log
+ * begins.
  */
 import type { Partition } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -76,7 +77,7 @@ export class Backlog {
     return this.#files.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
-  /** Takes the entries of each log up to a sequence number. The logs must drop them next. */
+  /** Copies each log's entries up to the given sequence number. The caller must then drop them from the logs. */
   add(leaving: ReadonlyMap<Logged, number>, bytesMax: number): void {
     if (leaving.size === 0 || !this.#disk.hasRoom()) return;
     const file = this.#fileFor(bytesMax);

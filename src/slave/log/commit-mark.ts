@@ -1,9 +1,9 @@
 /**
  * The commit mark: how far each log was known to be committed, as a small record in the store of the log (N6).
  *
- * Without it, a slave that was killed knows that only up to its last checkpoint. The mark goes with a commit that is made anyway,
- * and no write waits for it. It names entries by epoch and sequence number, so it stays true whatever becomes of the logs, also
- * under a release that ignores it.
+ * Without the mark, a killed slave would know only its last checkpoint to be committed. The mark piggybacks on other
+ * commits, and no write waits for it. It names entries by epoch and sequence number, so it stays valid however the logs
+ * change, even under a release that ignores it.
  */
 import type { Partition } from '../../common/ids.ts';
 import type { Change, OrderedStore } from '../../common/store/ordered-store.ts';
@@ -25,7 +25,7 @@ export interface Marked {
 
 export class CommitMarks {
   #dueAt: Instant = LONG_AGO;
-  /** What the last mark says. */
+  /** The committed sequence numbers in the last mark. */
   #marked: ReadonlyMap<Partition, number> = new Map();
 
   isDue(now: Instant): boolean {

@@ -9,8 +9,8 @@
  * part of the partition's state. Each log entry says how the dedup entries change with it (E3), and they are stored and
  * copied together with the table (E6).
  *
- * A client may number its writes, too (`PIAZZA ONCE`). Each of them counts as a new start of the client, so its dedup entry
- * holds the last one only. Their starts are above all those of gateways.
+ * A client may number its writes, too (`PIAZZA ONCE`). Each such write counts as a new *start* (incarnation) of the
+ * client, so the client's dedup entry holds only the last write. Clients' start numbers are higher than any gateway's.
  *
  * The answer to `GETDEL` is all that is left of the value. Such answers are also kept in the gateway's *reply cache*
  * until the gateway confirms them (`PIAZZA HEARD`, E10). The reply cache is one more dedup entry. To drop answers, it
@@ -20,14 +20,14 @@
  *     GETDEL 7, 8, 9     reply cache, start 1   7: "a"   8: "b"   9: "c"
  *     HEARD 8            reply cache, start 2   9: "c"
  *
- * Most writes are answered OK, and that is not written down: a write that is done and has no answer here was answered
- * so. This file does not know what the writes do.
+ * Most writes are answered OK, which is not stored: a completed write without a stored answer was answered OK. This
+ * file does not know what the writes do.
  *
  * Invariants
  *   1. `done` never goes back, except for a newer start of the writer.
  *   2. The numbers of the answers rise, and none is above `done`.
- *   3. An answer leaves the reply cache only when the gateway never asks for it again: it has it, has begun anew, or has been
- *      silent for far longer than a client waits.
+ *   3. An answer leaves the reply cache only when the gateway will never ask for it again: the gateway has confirmed
+ *      it, has restarted, or has been silent for far longer than a client waits.
  */
 import { UNTIL_MS_MAX } from '../../redis/commands/piazza/once.ts';
 import { uncertain } from '../../common/fault.ts';
@@ -60,7 +60,7 @@ export interface Once {
   readonly number: number;
   /** The number of the previous write on the same link, or 0 for the writer's first write there. */
   readonly after: number;
-  /** Whether the writer says which answers it has (`PIAZZA HEARD`). Gateways of the version before do not. */
+  /** Whether the writer confirms received answers (`PIAZZA HEARD`). Older gateways do not. */
   readonly hears?: boolean | undefined;
   /** The RESP version of the request, in which the answer is kept. The default is 2. */
   readonly protocol?: 2 | 3;
@@ -108,7 +108,7 @@ const GATEWAYS_MAX = 2_048;
 /** With more dedup entries than this, a partition takes no numbered writes of further clients. */
 const DEDUP_ENTRIES_MAX = 10_000;
 
-/** The starts of clients begin here. */
+/** The lowest start number of a client. */
 const CLIENTS_FROM = 2 ** 47;
 
 export const onceOfClient = ({ writer, number }: { writer: string; number: number }): Once => ({
@@ -125,7 +125,7 @@ export const costToKeep = (once: Once, bytes: number): number =>
 /** Also true for reply caches, which slaves of the previous version treat as clients. */
 const isOfClient = ({ start }: Pick<Once, 'start'>): boolean => start >= CLIENTS_FROM;
 
-/** The starts of reply caches begin here. A client's number has at most 13 digits, so its starts are lower. */
+/** The lowest start number of a reply cache. A client's write number has at most 13 digits, so clients stay below. */
 const REPLY_CACHES_FROM = CLIENTS_FROM + 2 ** 46;
 
 const isReplyCache = ({ start }: Pick<Once, 'start'>): boolean => start >= REPLY_CACHES_FROM;
@@ -174,8 +174,8 @@ export class DedupTable {
   }
 
   /**
-   * A write is new only if the one before it on its link was done. If that one was refused late, this one must be, too:
-   * otherwise the earlier one could never be done (E1).
+   * Classifies a write. It is new only if its predecessor on the link was done. If the predecessor was refused, this
+   * write must be refused too, or the predecessor's retry could never run (E1).
    */
   judge({ writer, start, number, after }: Once): Verdict {
     const dedupEntry = this.#find(writer);
@@ -210,7 +210,9 @@ export class DedupTable {
     this.#cacheReply(once.writer, once.number, answer, at);
   }
 
-  /** The last number of this start of the writer. Undefined if a later start has written. */
+  /**
+   * The last completed write number of this incarnation of the writer. Undefined if a later incarnation has written.
+   */
   doneBy({ writer, start }: Pick<Once, 'writer' | 'start'>): number | undefined {
     const dedupEntry = this.#find(writer);
     if (dedupEntry === undefined || dedupEntry.start < start) return 0;
@@ -231,7 +233,8 @@ export class DedupTable {
 
   #markDone({ writer, start, number, hears }: Once, at: Stamp): DedupEntry {
     const dedupEntry = this.#dedupEntryOf(writer, start, at);
-    // Another replica may still have a reply cache of the start before, although this one has forgotten it.
+    // Another replica may still hold the reply cache of the writer's previous incarnation, even if this replica does
+    // not.
     const isNewStart = dedupEntry.done === 0 && !isOfClient(dedupEntry);
     if (isNewStart && (hears === true || this.#dedupEntries.has(replyCacheOf(writer))))
       this.#restartReplyCache(writer, at);
@@ -266,8 +269,8 @@ export class DedupTable {
   }
 
   /**
-   * A gateway has the answers to its writes up to this number, or will never ask for them. Returns whether anything was
-   * forgotten. That must be logged.
+   * Drops a gateway's cached answers up to `number`, which it no longer needs. Returns whether any were dropped, in
+   * which case the change must be logged.
    */
   hear({ writer, start }: Pick<Once, 'writer' | 'start'>, number: number, at: Stamp): boolean {
     return this.#find(writer)?.start === start && this.#clearReplyCache(writer, number, at);
@@ -415,7 +418,7 @@ export class DedupTable {
     return dedupEntry;
   }
 
-  /** Lets go of the gateway that has written nothing for longest, if there are too many. */
+  /** Evicts the longest-idle gateway's entry if there are too many gateways. */
   #makeRoom(): void {
     if (this.#dedupEntries.size < GATEWAYS_MAX) return;
     const gateways = [...this.#dedupEntries.values()].filter((dedupEntry) => !isOfClient(dedupEntry));
@@ -484,7 +487,7 @@ export class DedupTable {
  */
 const replyCacheStartAt = (at: Stamp): number => REPLY_CACHES_FROM + Math.floor(at);
 
-/** Forgets the first answers. The last of them becomes a mark: nothing is known up to here. */
+/** Replaces the first `count` answers with one `FORGOTTEN` marker, under the number of the last. */
 function forget(dedupEntry: DedupEntry, count: number): void {
   if (count === 0) return;
   dedupEntry.numbers = dedupEntry.numbers.slice(count - 1);
@@ -501,7 +504,7 @@ function answerIn({ numbers, answers }: Lines, number: number): Reply {
   return bytes.equals(NO_LIST_BYTES) ? NO_LIST : decodeReply(bytes);
 }
 
-/** The place of the first answer whose number is above this one. */
+/** The index of the first element above `number`. */
 function placeAfter(numbers: readonly number[], number: number): number {
   let place = numbers.length;
   while (place > 0 && (numbers[place - 1] ?? 0) > number) place -= 1;
@@ -514,7 +517,7 @@ const isOk = (reply: Reply): boolean => reply instanceof Simple && reply.text ==
 const NO_NUMBERS: readonly number[] = [];
 const NO_ANSWERS: readonly Buffer[] = [];
 
-/** What has changed in the dedup entry since the last entry. It counts as logged from now on. */
+/** Returns a dedup entry's changes since the last log entry, and marks them as logged. */
 function changeIn(dedupEntry: DedupEntry): Lines {
   const { writer, start, done, logged, numbers, answers } = dedupEntry;
   dedupEntry.logged = done;

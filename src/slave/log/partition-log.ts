@@ -70,7 +70,7 @@ export class PartitionLog {
     return found <= seq && this.epochAt(found) === epoch ? found : undefined;
   }
 
-  /** Where the log ended when each of its last epochs began, the latest first. */
+  /** The position just before each of the last `most` epoch changes, newest first. */
   turns(most: number): readonly Position[] {
     const found: Position[] = [];
     for (let { epoch, seq } = this.#end; found.length < most;) {

@@ -27,7 +27,7 @@ interface LogRecord {
 export interface RecordLog {
   nextIndex: number;
   bytes: number;
-  /** Records before this one may be damaged on disk, and are dropped as soon as they may be. */
+  /** Records below this index may be damaged on disk, and are dropped as soon as they are checkpointed. */
   soundFrom: number;
   readonly records: Deque<LogRecord>;
 }

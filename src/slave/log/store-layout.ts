@@ -19,8 +19,9 @@
  *
  * A table's id is its partition, with its generation in the top two bits (`tables/generations.ts`).
  *
- * A key of more than 1,024 bytes stands there as its first 993 bytes and the SHA-256 of all. That is one byte more than any other key
- * has. The rest of its name is in the record (`tables/record.ts`), and is the value in the index.
+ * A key of more than 1,024 bytes is stored as its first 993 bytes plus its SHA-256, which is one byte longer than any
+ * short key. The rest of its name is in the record (`tables/record.ts`), and is also the value of its expiry index
+ * entry.
  */
 import { codeOf, databaseOfCode } from './database-codes.ts';
 import { checksum } from '../../common/util/checksum.ts';
@@ -91,7 +92,7 @@ const BEGINNING_BYTES = LONG_NAME_BYTES - SHA256_BYTES;
 /** The longest key of a record. */
 export const DATA_KEY_BYTES_MAX = DATA_PREFIX_BYTES + DATABASE_BYTES + LONG_NAME_BYTES;
 
-/** What stands for the key's name in a key of the store. */
+/** The key's name as it appears in a store key: a long name is truncated, and its hash appended. */
 function storedNameOf(name: Key): string {
   const bare = nameOf(name);
   if (!isLongKey(name)) return bare;
@@ -193,7 +194,7 @@ function nameIn(bytes: Buffer, from: number, rest: Buffer): Key {
   return whole.toString('latin1', from) as Key; // Any bytes can be a key.
 }
 
-/** A key with the name that stands for it in the store. A long one stays long. */
+/** The key with its name in stored form (`storedNameOf`). A long key still counts as long. */
 export const asStored = (name: Key): Key => keyOfData(dataKey(firstIdOf(partition(0)), name), EMPTY);
 
 /**

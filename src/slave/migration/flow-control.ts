@@ -1,17 +1,18 @@
 /**
- * Flow control of a partial resync. A backlog comes much faster than a large store takes it, where each key dirties a page. Without
- * a limit, one checkpoint takes gigabytes and minutes, commits wait for it, and the disk passes for hung.
+ * Flow control of a partial resync. A backlog arrives much faster than a large store can absorb it, since each key
+ * dirties a page. Without a limit, one checkpoint would take gigabytes and minutes, commits would stall, and the disk
+ * would seem hung.
  *
- * So the learner withholds its acknowledgement, without which the owner sends no more, until the next checkpoint has begun.
- * Meanwhile it repeats an old one, which tells the owner to wait (`sender.ts`). It is not busy in the sense of B2, since it serves
- * its other partitions as ever.
+ * So the learner withholds its acknowledgement until the next checkpoint has begun, which stops the owner from sending.
+ * Meanwhile it repeats an old acknowledgement, which tells the owner to wait (`sender.ts`). The learner does not count
+ * as busy (B2), since it serves its other partitions normally.
  */
 import { scaledToMemory } from '../../common/memory-limit.ts';
 import { CHECKPOINT_BYTES } from '../replication/checkpointer.ts';
 import { type Host, learningOf, type Replica } from '../replication/replica.ts';
 import { hasFullMemtable } from '../write-stall.ts';
 
-/** A damaged slave makes no checkpoints, and has a limit of its own (K2). */
+/** Whether the learner's memtables are too large. A damaged slave makes no checkpoints, and has its own limit (K2). */
 function isAheadOfTables(replica: Replica, host: Host): boolean {
   const { size, bytes } = replica.table.memtables.active;
   const bytesMax = scaledToMemory(CHECKPOINT_BYTES);

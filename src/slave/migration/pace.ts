@@ -5,7 +5,7 @@
  *     a part is due ─► room? ─► sent ─► answered ─► room for the next one that waits
  *                        └─ no ─► waits its turn, first come, first served
  *
- * It counts what one slave sends to all its learners together, and does not know what is in it.
+ * The limits apply to the total that one slave sends to all its learners.
  */
 import { Deque } from '../../common/util/deque.ts';
 import type { RangeLimit } from '../../common/store/ordered-store.ts';
@@ -30,7 +30,7 @@ export const newPace = (bytesPerSecond: number, now: Instant, part = PART): Copy
   waiting: new Deque(),
 });
 
-/** Whether a part may be sent now. A part that is sent again has its room already. */
+/** Whether a part may be sent now. A resent part does not count twice towards `PARTS_OUT_MAX`. */
 export function hasRoom(pace: CopyPace, grow: Grow, now: Instant): boolean {
   if (now < pace.freeAt) return false;
   if (pace.out.has(grow) || pace.out.size < PARTS_OUT_MAX) return true;

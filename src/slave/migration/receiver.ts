@@ -1,6 +1,6 @@
 /**
- * Adding a replica (grow), at the learner: it takes in a snapshot and the log beside it. If it was a member before, the log
- * since then may be enough.
+ * Adding a replica (grow), at the learner, which receives a snapshot and, in parallel, the log. A former member may
+ * need only the log since it left.
  *
  * Each part of the snapshot names the committed point at which it was read. It is taken only if that point is not
  * behind what the learner has applied; otherwise an older value could replace a newer one. The learner confirms a part
@@ -45,7 +45,7 @@ export function onCopyBegin(replica: Replica, owner: Member, begin: Begin, host:
   if (!isLate) host.protocol.elections?.refuse(replica, owner.slave, begin.epoch, host);
 }
 
-/** An owner that numbers its copies itself may come to the same number again when it is elected anew. */
+/** Whether a `copy-begin` is a duplicate. Epochs are compared too, since a re-elected owner may reuse a grow number. */
 const isRepeated = ({ grow, epoch }: Begin, learning: Learning): boolean =>
   grow === learning.grow && epoch <= learning.base;
 
@@ -56,8 +56,7 @@ function startLesson(replica: Replica, owner: Member, begin: Begin, host: Host):
   const lesson = { grow, base: epoch, owner, next: 0, begin: base };
   if (mode === 'onward' && samePosition(base, replica.table.applied) && canResume(replica))
     return leadOn(replica, { ...lesson, isOnward: true, saved: -1 }, host);
-  // The owner wants to continue from an offer, but this slave may have given up that data since. It says what it has
-  // now.
+  // The owner may want to resume from offered data that this slave has since dropped. Offer the current position.
   if (mode === 'onward' || (mode === 'ask' && canResume(replica))) return offer(replica, owner, begin, host);
   learn(replica, { ...lesson, isOnward: false, saved: 0 }, base, host);
   sayState(replica, host);

@@ -6,13 +6,13 @@
  *
  *     copy-begin ─► copy-offer: it was a member before ─► log since then ─► in sync ─► …
  *
- * Each part of the snapshot holds what is committed when it is read. The log is sent beside it, from before the first
- * part on, so whatever changes after a part was read comes with the log. When the learner has nearly caught up, new
- * writes are held back for a bounded moment. Once it holds everything that was ever proposed, the owner adopts the
- * larger configuration. From then on every write needs the newcomer.
+ * Each part of the snapshot holds what is committed when it is read. The log is streamed in parallel, starting before
+ * the first part, so it carries every later change. When the learner has nearly caught up, new writes are held back
+ * briefly. Once the learner holds every proposed entry, the owner adopts the larger configuration. From then on every
+ * write needs the new member.
  *
- * This file does not know why the partition grows. The owner needs nobody's permission for the adoption, because its
- * number is in the journal already.
+ * This file does not know why a replica is added. The owner needs no permission to adopt the larger configuration,
+ * because that epoch is already in the journal.
  */
 import { extended } from '../../common/busy.ts';
 import type { SlaveId } from '../../common/ids.ts';
@@ -180,7 +180,7 @@ export function onCopyState(replica: Replica, from: SlaveId, state: CopyState, h
 
 /** Starts with the log, so that no write can fall between the log and the snapshot. */
 function startStream(replica: Replica, grow: Grow, { isOnward, base }: CopyState, host: Host): void {
-  // The learner knows how it began. An offer that came twice or late may have changed `grow.begin` since then.
+  // Trust the learner's `base`: a duplicate or late offer may have changed `grow.begin` since the copy began.
   const isKept = replica.log.has(base) || (isOnward && host.backlog?.has(replica, base) === true);
   if (!isKept) return giveUp(replica, grow, host);
   host.resyncs[isOnward ? 'partial' : 'full'] += 1;
@@ -221,8 +221,8 @@ function streamAfter(replica: Replica, grow: Grow, seq: number, host: Host): voi
 }
 
 /**
- * Sends the part that is under way. If it is sent again, it is read again, and may end at another place. The learner
- * may have taken either of the two, so the next part begins where the shorter one ended.
+ * Sends the current part. A resent part is read again, and may end at a different key. The learner may have stored
+ * either version, so the next part begins where the shorter version ended.
  */
 function sendPart(replica: Replica, grow: Grow, host: Host): void {
   const { partition, committed } = replica;

@@ -2,8 +2,9 @@
  * Checks the source of a full sync (K5). A record that damage has hidden is missing from the copy, and the learner's
  * own sum would still match. So the owner scrubs its table again after the last part, and adopts the learner only then.
  *
- * What was hidden stays missing from the table's count, also if it is written again. The pass has no rests, since a replica is
- * missing meanwhile. Its first slice is read at once, so a small table takes no longer.
+ * A hidden record still shows as a mismatch in the table's count, even if its key is written again. The pass has no
+ * pauses, since the partition lacks a replica meanwhile. The first slice is read at once, so a small table adds no
+ * delay.
  */
 import { advanceScrub } from '../replication/table-damage.ts';
 import { growOf, type Host, type Replica } from '../replication/replica.ts';
@@ -36,7 +37,7 @@ export function beginCheck(replica: Replica, grow: Grow, host: Host): void {
 export function advanceCheck(replica: Replica, host: Host): boolean {
   const { table } = replica;
   const grow = growOf(replica);
-  // A checkpoint that was abandoned has taken the pass with it. Then the grow makes no progress, and is given up.
+  // Abandoning a checkpoint also drops the scrub pass. The grow then stalls, and times out.
   const isWanted = (): boolean => grow?.check !== undefined && grow.check === table.scrub && !table.isDamaged;
   if (grow !== undefined && isWanted() && table.checkpointing === undefined) {
     const factor = isCheckBehind(replica, host) ? CATCH_UP_FACTOR : 1;

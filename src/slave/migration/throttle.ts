@@ -3,13 +3,14 @@
  *
  *     watching ──(in one window, nearly as much was written as the learner took)──► throttling, until the learner is in sync
  *
- * Writers then get half as many bytes as the learner takes. They never wait for long at a time, whatever the learner does.
+ * Throttled writers may write half as many bytes as the learner receives. Each wait is short, even if the learner
+ * stalls.
  */
 import { after, type Instant, LONG_AGO } from '../../common/time.ts';
 
 const WINDOW_MS = 10_000;
 
-/** Writes of more than this share of what the learner takes begin the throttling. */
+/** Throttling begins when the bytes written exceed this fraction of the bytes sent to the learner. */
 const GAINING_SHARE = 0.75;
 const WRITERS_SHARE = 0.5;
 

@@ -347,7 +347,7 @@ export function decodePeer(frame: Buffer): PeerMessage | undefined {
   return opened.head.isDone() ? message : undefined;
 }
 
-/** A list, and before it the time at which its question was sent, by the asker's clock. */
+/** Encodes the request's send time, by the requester's clock, followed by a list. */
 function encodeTimed<T>(type: number, at: number, layout: Layout<T>, items: readonly T[]): Buffer {
   const writer = startFrame(type, CLOCK_BYTES + sizeOf(layout, items));
   writer.f64(at);

@@ -1,9 +1,9 @@
 /**
- * Whether a peer reads the data that it is sent (W7). Answered pings do not show it, because they travel beside the
- * data.
+ * Detects whether a peer reads the data that it is sent (W7). Pings cannot show that, since they use another
+ * connection.
  *
- * From time to time a numbered question is sent behind the data (`receipt.ts`), one at a time. When it is answered,
- * everything before it has been read. How long that may take depends on how much there is.
+ * A numbered receipt request (`receipt.ts`) is periodically sent after the data, one at a time. Its reply proves that
+ * all earlier data was read. The deadline depends on the amount of data.
  */
 import { after, type Instant } from '../../common/time.ts';
 
@@ -13,18 +13,18 @@ export const GRACE_MS = 2_000;
 /** A peer that reads less than this (16 MiB a second) cannot hold replicas of large values. */
 export const BYTES_PER_MS_MIN = 16 * 1_024;
 
-/** The size of a question. `sentBytes` includes the previous question, which must not count as data. */
+/** The size of a receipt request. `sentBytes` includes the previous request, which must not count as data. */
 const QUESTION_BYTES = 19;
 
 export class DataWatch {
   #number = 0;
   #sentBytes = 0;
-  /** By when the open question must be answered. */
+  /** The deadline of the pending request. */
   #dueAt: Instant | undefined;
 
   /**
-   * The number of the next question; undefined if one is open or no data was sent. `sentBytes`: since the link was
-   * made.
+   * The number for a new receipt request, or undefined if a request is pending or no data was sent. `sentBytes` is the
+   * link's total.
    */
   ask(sentBytes: number, now: Instant): number | undefined {
     if (this.#dueAt !== undefined || sentBytes - this.#sentBytes <= QUESTION_BYTES) return undefined;

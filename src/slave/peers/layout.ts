@@ -18,9 +18,9 @@
  *     elected    u16 partition │ the configuration, as in a probe
  *     place      u48 epoch │ u48 committed            (an append's entry names its partition itself)
  *
- * A list goes on to the end of the head. No count says how long it is, so none can be wrong. Before the list, questions
- * (append, ping, renew, probe, query) have an f64: when they were sent, by the asker's clock. Their answers (pong, renewed,
- * position, version) repeat it. A renew has a second one: when the question was sent on which it builds, or -1.
+ * A list has no length field, and runs to the end of the head. In requests (append, ping, renew, probe, query) an f64
+ * precedes the list: the send time, by the sender's clock. Replies (pong, renewed, position, version) echo it. A renew
+ * has a second f64: the send time of the renewal that it builds on, or -1.
  *
  * The other frames are about one partition, and begin with u16 partition │ u48 epoch. With * log entries follow.
  *

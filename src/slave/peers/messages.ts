@@ -107,7 +107,7 @@ export interface PositionItem extends EpochItem {
   /** The number of this position. The `level` that answers it repeats the number. */
   readonly round: number;
   readonly end: Position;
-  /** Where the log ended when each of its last epochs began, the latest first. */
+  /** The position just before each of the log's latest epoch changes, newest first. */
   readonly turns: readonly Position[];
   readonly committed: number;
 }

@@ -4,7 +4,7 @@
  *     data … data, `check` 7 ───► read in its turn, behind the data
  *                            ◄─── `checked` 7
  *
- * Only the links exchange them. The slave's machine never sees them.
+ * Only the links exchange them. The slave's state machine never sees them.
  */
 import { open, seal, startFrame } from './envelope.ts';
 

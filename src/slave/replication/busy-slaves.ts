@@ -19,7 +19,7 @@ export class BusySlaves {
     this.#each.set(slave, later(this.#each.get(slave) ?? at, at));
   }
 
-  /** Requests wait behind others here, although this slave answers its peers. */
+  /** Extends request deadlines because requests are queued here, without marking this slave as busy. */
   noteBacklog(at: Instant): void {
     this.at = later(this.at, at);
   }

@@ -19,7 +19,10 @@ import { digestOfTable, isDirty, type Table } from '../tables/tables.ts';
 import { noteDamage } from './table-damage.ts';
 import { clearLeftovers } from './leftovers.ts';
 
-/** All tables are checkpointed if this much waits in memtables, or in the log beyond what is kept: overwritten values are only there. */
+/**
+ * All tables are checkpointed once the memtables, or the log beyond its retention, reach this size. The log counts
+ * separately, since overwrites grow it without growing the memtables.
+ */
 export const CHECKPOINT_BYTES = 32 << 20;
 
 /** Begins to write everything that the table holds in memory. To be called only if `mayCheckpoint`. */
@@ -51,7 +54,7 @@ function advanceCheckpoints(host: Host): void {
   }
 }
 
-/** The store stays as it was. A pass of the scrub has counted on the changes, so it must begin again. */
+/** Abandons a checkpoint, leaving the store unchanged. The scrub restarts, since it has already counted the changes. */
 function abandon(table: Table, { isFirst }: Pick<Checkpoint, 'isFirst'>, damage: Damage): void {
   table.checkpointing = undefined;
   table.scrub = undefined;
@@ -59,7 +62,7 @@ function abandon(table: Table, { isFirst }: Pick<Checkpoint, 'isFirst'>, damage:
   damage.isSurveyed = false;
 }
 
-/** Abandons the checkpoints whose commits the store has dropped (I13). Until it says so, one of them may still be written. */
+/** Abandons checkpoints once the store reports that it drops commits (I13). Until then, they may still be written. */
 export function abandonDropped(replicas: readonly Replica[], { damage, tables }: Host): void {
   if (damage === undefined || !tables.isDroppingCommits) return;
   for (const { table } of replicas)
@@ -78,7 +81,10 @@ function commit({ replica, checkpoint, then }: BegunCheckpoint, host: Host): voi
   });
 }
 
-/** A gateway asks for an answer only as long as its client waits, which is longer if a slave is busy (B2). */
+/**
+ * How many request timeouts cached answers are kept for. A gateway retries only while its client waits, which is longer
+ * if a slave is busy (B2).
+ */
 const ANSWERS_KEPT_TIMEOUTS = 10;
 
 export const answersKeptMs = ({ requestTimeoutMs, now, busy }: Host): number =>
@@ -94,7 +100,9 @@ function forgetAnswers({ table, role }: Replica, host: Host): void {
 /** Whether the log has everything that would be checkpointed. With `raft`, an entry may be committed before the owner's own disk has it. */
 const isLogged = ({ table, durable }: Replica): boolean => table.applied.seq <= durable;
 
-/** Whether a checkpoint may begin. None must be under way, and nothing of an earlier table in the way. */
+/**
+ * Whether a checkpoint may begin: no other is running, no earlier table's records remain, and the entries are durable.
+ */
 export const mayCheckpoint = (replica: Replica): boolean =>
   replica.table.checkpointing === undefined && !replica.table.hasLeftovers && isLogged(replica);
 
@@ -105,7 +113,7 @@ export const mayCheckpoint = (replica: Replica): boolean =>
 export const canCheckpointsRelieve = (replicas: readonly Replica[], host: Host): boolean =>
   host.damage === undefined && replicas.every(isLogged);
 
-/** Begins to checkpoint those of these tables that have something to write and may be checkpointed. Ticks go on with it. */
+/** Starts a checkpoint of each dirty table that allows one. Later ticks continue the work. */
 export function checkpointSome(replicas: readonly Replica[], host: Host): void {
   for (const replica of replicas) {
     if (!isDirty(replica.table) || !mayCheckpoint(replica) || host.damage !== undefined) continue;

@@ -38,7 +38,10 @@ import {
 } from './replica.ts';
 import type { Learning } from './role.ts';
 
-/** A source that misses an answer asks again after one lease. A follower waits longer, so that both do not ask at once. */
+/**
+ * The lease times after which a follower reports a stalled catch-up. The source retries after one, so they do not
+ * collide.
+ */
 const CATCH_UP_WAIT_LEASES = 4;
 
 /**
@@ -108,8 +111,8 @@ export function onCatchUp(replica: Replica, from: SlaveId, item: CatchUpItem, ho
 }
 
 /**
- * Reports a gap if its position or the `level` for it was lost, so that the source asks again. The source of an idle
- * partition misses no acknowledgement, and would notice only at the next write.
+ * Reports a gap if this follower's `position` or the answering `level` was lost, so that the source probes again. The
+ * source of an idle partition would otherwise notice only at the next write.
  */
 export function remindSource(replica: Replica, host: Host): void {
   const { role, partition, configuration } = replica;
@@ -224,7 +227,7 @@ function ackAsLearner(
 
 export function onCommit(replica: Replica, from: SlaveId, item: CommitItem, host: Host): void {
   applyCommitted(replica, from, item, host);
-  // With `raft`, a quorum may have been faster than this disk, and an idle owner does not say it again.
+  // With `raft`, a quorum may commit before this disk has the entry, and an idle owner does not repeat the message.
   if (replica.role.kind === 'follower' && item.committed > replica.durable)
     whenDurable(host, () => applyCommitted(replica, from, item, host));
 }
@@ -244,7 +247,7 @@ export function onFetch(
   const { epoch, members } = replica.configuration;
   if (epoch !== fetch.epoch || isFenced(replica) || members[0]?.slave !== from) return;
   const { partition, log } = replica;
-  // The owner may hold more than it knows to be committed. If it does not, it finds the gap.
+  // Start at our oldest entry if need be. The owner may hold the entries before it, and otherwise detects the gap.
   const after = Math.max(fetch.after, log.base.seq);
   const isTooOld = log.epochAt(after) === undefined;
   const entries = isTooOld ? [] : log.after(after, host.limits.catchUpBytes);

@@ -1,6 +1,6 @@
 /**
- * Hard state: what a replica writes down durably before it speaks of it: its fence, its configuration, and what it
- * learns.
+ * Hard state: what a replica must make durable before telling others: its fence, its configuration, and the grow for
+ * which it is a learner.
  *
  *     fence n     from now on no lease, read, write or append under an older epoch (F1, F2, N2)
  *     adopt c     this slave is a member of configuration c; its fence is c's epoch
@@ -109,7 +109,7 @@ function standStill(replica: Replica, host: Host): void {
   replica.hasCaughtUp ||= replica.role.kind === 'owner' && replica.role.phase === 'open';
   replica.role = atRest(replica.role);
   replica.standing.candidacy = undefined;
-  // Parked requests may wait for something that will not happen now. They are looked at again, and refused.
+  // Parked requests may be waiting for something that will no longer happen. Retry them, so that they are refused.
   host.released.add(replica);
 }
 

@@ -1,6 +1,6 @@
 /**
- * News: which keys were changed, and what marked commands have read (M10), told in order when it is committed. It is kept only while
- * somebody listens.
+ * News: notifications of changed keys, and of what marked commands have read (M10), delivered in order after the
+ * commit. They are collected only while there are listeners.
  *
  *     command ─► entry, and its events in Redis' words ─► … ─► committed ─► told
  *
@@ -87,7 +87,7 @@ export class News {
     return passed.find((entry) => samePosition(entry.at, at));
   }
 
-  /** Returns what there is to tell, and forgets it. */
+  /** Removes and returns the notifications that are ready to send. */
   take(): readonly KeyChange[] {
     const told = this.#told;
     if (told.length > 0) this.#told = [];
@@ -95,7 +95,7 @@ export class News {
   }
 }
 
-/** The `News` for an order. Reuses `before`, so that the changes noted so far are kept. */
+/** The `News` for a changed subscription. Reuses `before`, so that the changes noted so far are kept. */
 export function newsFor({ wanted, events = '' }: NewsOrder, before: News | undefined): News | undefined {
   if (wanted === 'none') return undefined;
   const news = before ?? new News();

@@ -29,7 +29,7 @@ import { answerCommitted } from './history.ts';
 import { majorityOf, nthHighest } from './majority.ts';
 import { hearStamp, type Host, isFenced, isMember, isOpen, type Replica, stampNow } from './replica.ts';
 
-/** Gives a lease, if that is allowed now. It is on record before anybody hears of it. */
+/** Grants a lease if allowed, and records it before the recipient is told. Returns whether it was granted. */
 export function give(replica: Replica, to: SlaveId, host: Host): boolean {
   const mayGive = isMember(replica) && !isFenced(replica) && replica.durableFence === replica.fence;
   if (!mayGive || !replica.peers.has(to)) return false;
@@ -61,15 +61,14 @@ function isToBeReplaced({ configuration: { members } }: Replica, slave: SlaveId,
 }
 
 /**
- * A lease has arrived. `askedAt` is when its question was sent, by our clock. If the machine has slept since then, our
- * clock may have stood still while the giver's went on, so the lease is void. A sleep that is too short to be noticed
- * is allowed for (P5).
+ * Records a lease granted to us. `askedAt` is when we requested it, by our clock. After a system suspend the lease is
+ * void, since our clock may have stopped while the grantor's ran. A margin covers suspends too short to detect (P5).
  */
 export function hold(replica: Replica, by: SlaveId, askedAt: number, host: Host): void {
   const progress = replica.peers.get(by);
   host.unanswered.delete(by);
   if (progress === undefined || isFenced(replica)) return;
-  // This counts even if the lease has run out: when the question was sent, the giver knew of no newer configuration.
+  // Even an expired lease confirms that the grantor knew no newer configuration when the request was sent.
   progress.confirmedAt = later(progress.confirmedAt, instant(askedAt));
   host.released.add(replica);
   answerCommitted(replica, host);
@@ -99,7 +98,7 @@ export function dropHeld(replica: Replica): void {
   replica.authorityUntil = isFenced(replica) ? NEVER : heldByEnough(replica);
 }
 
-/** The peer has one more question to answer. */
+/** Counts an unanswered lease request to the peer. */
 export function noteAsked(peer: SlaveId, { unanswered, now }: Host): void {
   const before = unanswered.get(peer);
   if (before === undefined) unanswered.set(peer, { count: 1, since: now });

@@ -1,4 +1,4 @@
-/** Majorities: how many members they need, and what that many of them have in common. */
+/** Quorum arithmetic: the size of a majority, and the highest value that a quorum has reached. */
 
 export const majorityOf = (members: number): number => Math.floor(members / 2) + 1;
 

@@ -1,6 +1,6 @@
 /**
- * The contract of replication protocols: which way a partition's log takes from its owner to the other members, which
- * member is the first to know that all of them hold it, and which ones may answer a strong read.
+ * The interface of replication protocols. A protocol defines the path of log entries from the owner to the other
+ * members, which member first knows that an entry is committed, and which members may answer strong reads.
  *
  *     successor   owner ──► every follower             the owner knows first, and tells the followers
  *     chain       owner ──► replica ──► … ──► replica    the last replica knows first, and tells those before it
@@ -10,7 +10,7 @@
  * The protocols share everything else. A new owner finds the best log, and a sender brings a member in sync before it
  * streams (`owner.ts`). A receiver stores the log durably (`follower.ts`). Fences, leases and growing are the same.
  *
- * The rest of the slave's machine asks these methods, too. All other code goes by the traits in
+ * The rest of the slave's state machine asks these methods, too. All other code goes by the traits in
  * `common/replication.ts`. `protocols.ts` lists the protocols.
  *
  * The types of a replica and its host refer to the protocol, so they are type parameters here.
@@ -69,13 +69,13 @@ export interface Protocol<Replica, Progress, Host> {
 
 /** How members elect their owner, and how an owner changes the members. */
 export interface Elections<Replica, Host> {
-  /** When the replica must be looked at again, if nothing happens before. */
+  /** When `look` must next be called, unless other input comes first. */
   dueAt(replica: Replica, host: Host): Instant;
-  /** Time has passed: an owner may be silent, or may not be heard any more. */
+  /** Checks election timeouts: a follower's for a silent owner, and an owner's for silent followers. */
   look(replica: Replica, host: Host): void;
   /** This slave is the owner under a new epoch, and is going to bring the others in sync. */
   onElected(replica: Replica, host: Host): void;
-  /** Another slave asks for this one's support. */
+  /** Handles another slave's request for a vote. */
   onCandidacy(replica: Replica, from: SlaveId, item: CandidacyItem, host: Host): void;
   onSupport(replica: Replica, from: Member, item: SupportItem, host: Host): void;
   /** The owner of this epoch has closed for good, and this slave is to take its place. */
@@ -85,7 +85,7 @@ export interface Elections<Replica, Host> {
     item: EpochItem & { readonly highest: Epoch },
     host: Host,
   ): void;
-  /** Tells a slave that speaks under an older epoch which one is known here (R12). */
+  /** Rejects a message from an older epoch, and tells its sender the epoch known here (R12). */
   refuse(replica: Replica, to: SlaveId, epoch: Epoch, host: Host): void;
   /** The coordination server requests other members, or another owner. */
   onMembersRequest(replica: Replica, membersRequest: MembersRequest, host: Host): void;
@@ -117,7 +117,7 @@ export interface StrongReads<Replica, Host> {
   ask(replica: Replica, asked: Asked<Host>, host: Host): void;
   /** Another member asks how far the log is committed. */
   onQuery(replica: Replica, query: Sent, item: EpochItem, host: Host): void;
-  /** The answer to a question that was sent at `askedAt`, by our clock. */
+  /** Handles the reply to a commit query that was sent at `askedAt`, by our clock. */
   onVersion(replica: Replica, askedAt: number, item: CommitItem, host: Host): void;
 }
 

@@ -93,8 +93,8 @@ export const mayReadStrongly = (replica: Replica, now: Instant, since: Instant):
   isCaughtUp(replica) && (now < replica.authorityUntil || isConfirmed(replica, since));
 
 /**
- * Whether an uncommitted entry may touch one of the keys; no keys: whether there is any uncommitted entry. The owner
- * has a list of them. A follower searches its log, but not far, since asking another member is never wrong.
+ * Whether an uncommitted entry may touch one of the keys, or any key if `named` is empty. The owner tracks uncommitted
+ * keys. A follower searches only a little of its log, since assuming "dirty" is always safe.
  */
 function isDirty({ role, log, committed, prepared, table }: Replica, named: readonly Key[]): boolean {
   if (log.end.seq === committed) return false;
@@ -111,8 +111,8 @@ function isDirty({ role, log, committed, prepared, table }: Replica, named: read
 }
 
 /**
- * Answers, in order, the reads for which enough is known. Either everything that was logged when they came is
- * committed, or a question has been answered that was sent (at `heardAt`) after they came.
+ * Answers waiting reads in order. A read is ready once everything logged before it is committed, or once a commit query
+ * sent after its arrival is answered. `heardAt` is the send time of the answered query.
  */
 export function answerReads(replica: Replica, host: Host, heardAt = -1): void {
   const { waiting } = replica.reads;

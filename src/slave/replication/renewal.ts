@@ -71,12 +71,12 @@ function wantLease({ byPartition }: WantedLeases, replica: Replica, lead: number
  */
 function leadOf(replica: Replica, host: Host): number {
   const lead = Math.ceil(stampNow(replica, host) - host.now - ROUNDING_MS);
-  // The peer hears a little more than our clock says, so our clock must say it, too.
+  // Rounding up puts the peer slightly ahead, so advance our partition clock to match.
   hearStamp(replica, stamp(lead + host.now), host.now);
   return lead;
 }
 
-/** Returns false if we want nothing of this peer. */
+/** Sends the peer a renewal. Returns false if we need no leases from it. */
 function ask(peer: SlaveId, wanted: WantedLeases, host: Host): boolean {
   const { now: sentAt } = host;
   if ((host.unanswered.get(peer)?.count ?? 0) >= UNANSWERED_MAX) wanted.answeredAt = NEVER;

@@ -30,7 +30,7 @@ export type Role = Absent | Learner | Follower | Owner;
 /** Not a member. A former member may still hold its data, so that it needs only the changes if it returns. */
 export interface Absent {
   readonly kind: 'absent';
-  /** When it stopped being a member. */
+  /** When the replica stopped being a member. */
   readonly retiredAt: Instant;
 }
 
@@ -68,11 +68,11 @@ export interface Owner {
    * with the best log.
    */
   phase: 'closed' | 'catching-up' | 'open';
-  /** Everything that clients were told is committed here, and no configuration with another owner is known (P7). */
+  /** Whether every acknowledged write is committed here, and no configuration with another owner is known (P7). */
   isEstablished: boolean;
-  /** When the last question was sent that the coordination server answered with "you are still the owner" (P7). */
+  /** The send time of the last request for which the coordination server confirmed this owner (P7). */
   confirmedAt: Instant;
-  /** The member whose log is better, while it is fetched. */
+  /** The member with a more advanced log, while the owner is fetching entries from it. */
   fetchingFrom: SlaveId | undefined;
   grow: Grow | undefined;
   /**
@@ -80,7 +80,7 @@ export interface Owner {
    * are done.
    */
   quiesce: { readonly number: Epoch; readonly until: Instant } | undefined;
-  /** The member to which it hands the partition over as soon as nothing is under way (`raft/members.ts`). */
+  /** The target of a leadership transfer, which happens once no writes are in flight (`raft/members.ts`). */
   heir: { readonly slave: SlaveId; readonly until: Instant } | undefined;
   /** How this owner began the epoch for which it was last elected (N6). */
   elected?: { readonly epoch: Epoch; readonly opening: Opening };
@@ -93,9 +93,9 @@ export interface Owner {
   /** Key usage statistics. Undefined until the partition first opens. */
   uses: KeyUses | undefined;
   clearing?: Clearing | undefined;
-  /** Undefined until a client watches a key, and again when the log has changed other than by its own writes (W12). */
+  /** Created by the first WATCH, and dropped when the log changes other than by this owner's writes (W12). */
   watchedKeys: WatchedKeys | undefined;
-  /** Undefined until a client migrates a key, and again when `watchedKeys` is. */
+  /** Created when a client migrates a key, and dropped together with `watchedKeys`. */
   dumpedKeys: DumpedKeys | undefined;
   /** Undefined until a client blocks. */
   waiters: Waiters | undefined;
@@ -153,13 +153,13 @@ export interface Grow {
   askedAt: Instant;
   /** When the log began to be sent. Acknowledgements of anything earlier belong to another attempt. */
   streamedAt: Instant;
-  /** When the learner last had more than before. */
+  /** When the learner last made progress. */
   progressAt: Instant;
   /** When the learner last said that it withholds its acknowledgement. */
   withheldAt: Instant;
   /** New writes are held back until then, so that a steady stream of them cannot keep the learner behind (G1). */
   heldBackUntil: Instant | undefined;
-  /** If holding writes back for a moment was not enough, they go on undisturbed until then. */
+  /** After holding back writes has failed to let the learner catch up, writes run freely until this time. */
   restUntil: Instant;
   readonly throttle: Throttle;
 }
@@ -173,8 +173,8 @@ export interface Learning {
   readonly isOnward: boolean;
   readonly begin: Position;
   /**
-   * `next` is the next part to receive. All parts before `saved` are durable; -1 means that even the old data is not
-   * yet.
+   * `next` is the next part to receive. All parts before `saved` are durable; -1 means that not even the learner's
+   * initial state is durable yet.
    */
   next: number;
   saved: number;
@@ -193,7 +193,7 @@ export const newFollower = (): Follower => ({
   caughtUpTo: 0,
 });
 
-/** `before`: the role before, if this start of the slave was the owner already. */
+/** `before` is the previous role, if this process was already the owner. */
 export const newOwner = (
   before?: Pick<Owner, 'isEstablished' | 'confirmedAt' | 'uses' | 'watchedKeys' | 'dumpedKeys'>,
 ): Owner => ({

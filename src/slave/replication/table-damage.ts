@@ -26,7 +26,7 @@ export function noteDamage(host: Host, table: Table | undefined, why: string): v
   host.damage.isTold = false;
 }
 
-/** Nothing that a salvaged store holds or lacks is believed (K8). */
+/** Marks all tables of a salvaged store as damaged: neither a record nor its absence can be trusted (K8). */
 export function noteSalvaged(host: Host, tables: readonly Table[], why: string): void {
   for (const table of [undefined, ...tables]) noteDamage(host, table, why);
   if (host.damage !== undefined) host.damage.isSalvaged = true;
@@ -35,8 +35,8 @@ export function noteSalvaged(host: Host, tables: readonly Table[], why: string):
 export const isSalvaged = ({ damage }: Host): boolean => damage?.isSalvaged === true;
 
 /**
- * Whether a follower takes no more entries, since no checkpoint frees its memory. It still takes those up to the first of a new
- * epoch, or no owner could open with the list that replaces it (R13).
+ * Whether a damaged replica must refuse entries, since no checkpoint frees its memory. A follower still accepts entries
+ * up to the first of a new epoch. Otherwise no owner could open with the member list that replaces this follower (R13).
  */
 export const isOutOfRoom = ({ log, configuration, role }: Replica, { damage }: Host): boolean =>
   damage?.isFull === true && (role.kind === 'learner' || log.end.epoch === configuration.epoch);

@@ -1,8 +1,8 @@
 /**
  * Traced writes: when the log entry of each reached the members.
  *
- * Some are traced because their client asked for it, and some to know how long writes take. A partition traces few at a
- * time. The others are done all the same, and only their way is not recorded.
+ * A write is traced at its client's request, or as a latency sample. A partition traces only a few at a time; other
+ * writes run normally, untraced.
  */
 import { type Histogram, observe } from '../../common/histogram.ts';
 import { type Mark, rounded, type WriteTimes } from '../../common/message/trace.ts';
@@ -24,7 +24,7 @@ export interface Traced {
   readonly isSample: boolean;
 }
 
-/** How long writes take, from a few of them. */
+/** Sampled write latencies. */
 export interface Samples {
   times: WriteTimes;
   /** The times from arrival to commit. */
@@ -44,7 +44,7 @@ export function mark({ since, marks }: Trace, what: string, now: Instant): void 
   if (marks.every((one) => one.what !== what)) marks.push({ what, ms: rounded(now - since) });
 }
 
-/** This write's entry has just been put into the log. It is followed if its client asked for it, or as a sample. */
+/** Starts tracing a write that was just logged, if its client asked for that or a sample is due. */
 export function follow(
   traced: Traced[],
   { trace, at }: { readonly trace?: Trace | undefined; readonly at: Instant },
@@ -59,12 +59,12 @@ export function follow(
   if (traced.length < TRACED_MAX) traced.push(one);
 }
 
-/** The log is held up to here, by the owner or by a follower. */
+/** Marks the traces of entries up to `upTo` as durable at the owner or at a follower. */
 export function noteHeld(traced: readonly Traced[], what: string, upTo: number, now: Instant): void {
   for (const { trace, seq } of traced) if (seq <= upTo) mark(trace, what, now);
 }
 
-/** The log is committed up to here. */
+/** Ends the traces of entries up to `upTo`, which are now committed. */
 export function noteCommitted(traced: Traced[], upTo: number, { now, samples }: Measured): void {
   noteHeld(traced, 'committed', upTo, now);
   for (const { trace, seq, isSample } of traced) {

@@ -1,11 +1,14 @@
-/** Answers KEYS from the sorted names that an index keeps, where the pattern begins with one of its prefixes (protocol, Q17). */
+/**
+ * Answers KEYS from a search index's sorted key names, if the pattern begins with one of the index's prefixes
+ * (protocol, Q17).
+ */
 import type { Key } from '../../common/ids.ts';
 import { type Table, databaseMapOf, lookup } from '../tables/tables.ts';
 import type { SnapshotPart } from '../tables/snapshot-part.ts';
 import type { TableStore } from '../../storage/table-store.ts';
 import { noteProgress } from '../../common/progress.ts';
 
-/** A copy of each value is read, as in any scan. */
+/** The limit on the total size of the matching values. As in any scan, each value is copied when it is read. */
 const BYTES_MAX = 32 << 20;
 
 /** All records of database 0 that the pattern may match, as the only part of a scan. Undefined if the table must be scanned. */
@@ -30,7 +33,10 @@ export function indexedPartOf(
   return names && { records, next: undefined, last: undefined };
 }
 
-/** The names that the pattern may match, some of them deleted. Undefined if no index knows them, or if there are more than `countMax`. */
+/**
+ * The key names that the pattern may match, possibly including deleted keys. Undefined if no index covers the pattern,
+ * or if there are more than `countMax`.
+ */
 function namesOf(
   { search, isDamaged }: Table,
   pattern: string,

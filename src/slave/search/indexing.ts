@@ -1,4 +1,7 @@
-/** Makes the search indexes of a member's table, and works on them in each tick. Only a cluster with one partition has any. */
+/**
+ * Creates the search indexes of a member's table, and updates them in each tick. Only single-partition clusters have
+ * indexes.
+ */
 import { scriptTimeLimitMsFor } from '../../common/busy.ts';
 import { INDEXES } from '../../common/ids.ts';
 import { StoreFailure } from '../../common/store/ordered-store.ts';
@@ -22,7 +25,7 @@ export const searchStateOf = (state: State): SearchState =>
     sliceSteps: state.host.limits.search.sliceSteps,
   }));
 
-/** The replica that keeps indexes. A learner's table may still lack the pages of a document. */
+/** The replica to index, if any. Learners are not indexed, since their tables may still lack a document's pages. */
 export function indexedReplicaOf({ replicas }: State): Replica | undefined {
   const replica = replicas[0];
   if (replica?.table.hasCatalog !== true || replica.table.isDamaged) return undefined;
@@ -76,7 +79,7 @@ function sourceOf(state: State, replica: Replica): IndexSource {
       databaseMap,
       layouts: (state.layouts ??= new LayoutCache()),
       recordBytes: host.limits.recordBytes,
-      // The caches are left to what clients read.
+      // Bypass the read caches, so that indexing does not evict what clients read.
       find: (key) => lookup(host.tables, table, key),
       timer: () => scripts.timer(scriptTimeLimitMsFor(scripts.long.thresholdMs)),
     },

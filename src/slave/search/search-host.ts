@@ -1,4 +1,4 @@
-/** What the commands of search need of the slave, for one read view. */
+/** Gives search commands access to the slave's indexes and data, through one read view. */
 import { keepsExpired } from '../../common/move.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import type { Changed } from '../../redis/keyspace/entry.ts';
@@ -35,7 +35,10 @@ export class SlaveSearchHost implements SearchHost {
     return isFlushed || isSwapped ? undefined : indexesOf(this.#slave, this.#replica);
   }
 
-  /** These are the cases in which `readHere` answers `later`. A follower never answers a step, since it may be behind. */
+  /**
+   * Whether this evaluation's reply may be discarded, because `readHere` may answer `later`. Also true at a follower,
+   * which may lag and so never answers a step of a search.
+   */
   isTentative({ lapsedAt }: WriteSet): boolean {
     const { host, move } = this.#slave;
     const { role, table } = this.#replica;

@@ -1,6 +1,6 @@
 /**
- * Ties the search indexes to a table. A wipe and a flush make a new table, and a swap changes what database 0 is. The indexes are
- * then made anew from the catalog (protocol, Q7).
+ * Ties the search indexes to a table. They are rebuilt from the catalog after a wipe or flush, which creates a new
+ * table, and after a SWAPDB that replaces database 0 (protocol, Q7).
  */
 import { INDEXES, type Key } from '../../common/ids.ts';
 import type { Indexes } from '../../redis/search/index/indexes.ts';
@@ -13,13 +13,16 @@ export interface TableIndexes {
   readonly indexes: Indexes;
   /** A copy of all committed records of the catalog, since each search reads some. */
   readonly catalog: Map<Key, Entry>;
-  /** The number under which database 0 was stored when they were made. */
+  /** The number under which database 0 was stored when the indexes were created. */
   readonly database: number;
-  /** As in `SearchState`. */
+  /** The indexes whose creation or change is not committed yet (`SearchState.created`). */
   readonly created: Set<string>;
 }
 
-/** Takes an effect that is committed now. No document is read here, since all writers would wait for that (Q5). */
+/**
+ * Marks a committed write's key for reindexing, or updates the catalog. Reads no document, since that would delay all
+ * writers (Q5).
+ */
 export function noteWritten(search: TableIndexes, written: Written): void {
   const { database, nameBuffer, keyFrom, keyTo, isCollection, isDeleted, buffer, from, to } = written;
   if (database === search.database) search.indexes.mark(nameBuffer, keyFrom, keyTo, isCollection);
@@ -27,7 +30,7 @@ export function noteWritten(search: TableIndexes, written: Written): void {
     noteRecord(search, written.key, isDeleted ? undefined : buffer.subarray(from, to));
 }
 
-/** Takes a committed record of the catalog, or its deletion. */
+/** Applies a committed catalog record, or its deletion if `bytes` is undefined. */
 export function noteRecord(
   { indexes, catalog, created }: TableIndexes,
   key: Key,

@@ -10,7 +10,7 @@ export function answerWhenCommitted({ host }: State, replica: Replica, waiting: 
   else host.out.answer(ticket, read === undefined ? reply : read(host));
 }
 
-/** Notes `min-replicas-to-write` in a write that has met it. */
+/** Records `min-replicas-to-write` in a write that satisfies it now, so that a later loss of replicas is noticed. */
 function guarded(waiting: Waiting, { configuration }: Replica, { replicasToWrite = 0 }: Host): Waiting {
   const isGuarded = replicasToWrite > 0 && waiting.isLogged && configuration.members.length > replicasToWrite;
   return isGuarded ? { replicasToWrite, ...waiting } : waiting;

@@ -73,7 +73,7 @@ export function mayReadHere(state: State, index: Partition, now: Instant, since 
   return replica !== undefined && state.host.protocol.mayReadFollower(replica, now, since);
 }
 
-/** Whether a request that is refused now may be answered after a round trip, because others can say what is missing. */
+/** Whether a request that would be refused now may succeed after a confirmation from other servers. */
 export function isWorthAsking(state: State, index: Partition, access: Access, now: Instant): boolean {
   const replica = state.replicas[index];
   if (replica === undefined) return false;

@@ -1,4 +1,6 @@
-/** The links on which gateways hear of changed keys: of all, or of those on which their clients are blocked (`gateway/change-feed.ts`). */
+/**
+ * Notifies gateways of changed keys: either all keys, or those that their clients block on (`gateway/change-feed.ts`).
+ */
 import { isSwap } from '../../redis/keyspace/database-map.ts';
 import { DATABASES_MAX, key, keyIn } from '../../common/ids.ts';
 import { isReport, type KeyChange } from '../../common/key-change.ts';
@@ -50,7 +52,7 @@ export class ChangeListeners {
     return new Simple(isWanted ? 'ON' : 'OFF');
   }
 
-  /** `PIAZZA BLOCKED database key …` adds keys. Without any, all are forgotten. */
+  /** `PIAZZA BLOCKED database key …` subscribes to keys. Without arguments, it clears the link's subscriptions. */
   subscribe(link: Link, words: readonly Buffer[]): Reply {
     const subscriptions = this.#ofKeys.get(link) ?? { keys: new KeyMap<true>(), bytes: 0 };
     if (words.length === 0) this.#ofKeys.delete(link);

@@ -17,7 +17,7 @@ import type { Request } from './request.ts';
 import { Watches } from './watches.ts';
 import type { CommandNames } from '../../redis/commands/command-names.ts';
 
-/** A connection, as far as its commands on keys go. */
+/** A connection's state for commands on keys. */
 export class Client<Connection extends Answering = Answering> {
   readonly connection: Connection;
   /** Whether the connection comes from another server, such as a gateway. */
@@ -59,7 +59,7 @@ export class Client<Connection extends Answering = Answering> {
   }
 }
 
-/** A command that was handed to the machine. */
+/** A command that was handed to the state machine. */
 export interface InFlight extends Request, Ordered {
   readonly from: Client;
   /** Takes the reply to the client, in the client's RESP version. */
@@ -69,7 +69,7 @@ export interface InFlight extends Request, Ordered {
   readonly line: Line;
   /** Set only for a command from a gateway's link. */
   readonly lane: LinkLane<InFlight> | undefined;
-  /** Turns the machine's answer into the client's. */
+  /** Turns the state machine's answer into the client's. */
   readonly finish: Finish | undefined;
 }
 

@@ -1,4 +1,7 @@
-/** What a request adds to the news (`replication/key-changes.ts`): its events, and its report if it is marked (protocol, M10). */
+/**
+ * The notifications that a request produces (`replication/key-changes.ts`): its keyspace events and, if the request
+ * carries a mark, a report that it ran (protocol, M10).
+ */
 import { key } from '../../common/ids.ts';
 import { type KeyChange, RAN, WAITS } from '../../common/key-change.ts';
 import { isTracked, type Mark } from '../../common/mark.ts';

@@ -1,4 +1,4 @@
-/** The pages of SCAN by their cursors, which the owner keeps in its book (`redis/commands/scan-book.ts`). */
+/** Reads SCAN pages by cursor. The owner maps each cursor to a key position (`redis/commands/scan-book.ts`). */
 import { key } from '../../common/ids.ts';
 import { isList, type Reply } from '../../common/reply.ts';
 import { slotOf } from '../../common/slot.ts';

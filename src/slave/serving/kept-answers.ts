@@ -17,7 +17,7 @@ import { stampNow } from '../replication/replica.ts';
 import type { State } from '../state.ts';
 import type { Request } from './request.ts';
 
-/** The longest answer that is kept, with room for its framing. It is in one entry of the log, beside what the write has done. */
+/** The size limit of a cached answer, including framing. The answer shares one log entry with the write's effects. */
 const ANSWER_BYTES_MAX = 257 << 20;
 
 /**
@@ -51,7 +51,7 @@ const isTaken = ({ run }: Write, reply: Reply, effects: readonly Effect[]): bool
   effects.length > 0 &&
   !effects.some((effect) => effect.kind === 'put' && effect.value === reply);
 
-/** What is kept in all partitions that this slave owns, in one step of the machine. */
+/** Accounts for the reply caches of all owned partitions, during one step of the state machine. */
 export class KeptAnswers {
   readonly #state: State;
   /** The totals, counted on first use. */

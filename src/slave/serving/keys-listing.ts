@@ -77,7 +77,7 @@ export class KeysListing {
     this.#seen = this.#seenNow();
   }
 
-  /** To be called after each wait. Returns false if the pages that were read count no more. */
+  /** Reads the writes committed during a wait. Returns false if the pages read so far are invalid. */
   catchUp(now: Instant): boolean {
     const before = this.#seen;
     this.#seen = this.#seenNow();
@@ -90,7 +90,7 @@ export class KeysListing {
     return this.#room >= 0;
   }
 
-  /** `found`: the answer that the pages have given. */
+  /** Corrects `found`, the keys from the pages, by the writes committed since. */
   corrected(found: Reply): Reply {
     if (!Array.isArray(found) || this.#written.size === 0) return found;
     // The answer of KEYS is a list of names.

@@ -7,8 +7,8 @@
  * The gateway sends commands ahead, and repeats those that were refused. So from the first refusal on, all commands of
  * that partition on that link are refused, until the gateway says that it begins again (`PIAZZA RESUME`).
  *
- * For commands that the machine has already, this takes two more rules. The machine may refuse a command late (a lease
- * ran out, its time was over, a fence came), and in another step than the commands behind it.
+ * Commands already in the state machine need two more rules, since one may be refused late (after an expired lease, a
+ * timeout or a fence), and in a different step than the commands behind it.
  *
  *     a read behind a refusal        is refused, too, whatever it found
  *     a refused read before a write  becomes `UNCERTAIN`, unless the write is refused in the same step. Nobody repeats
@@ -26,12 +26,12 @@ import { Failure, type Reply } from '../../common/reply.ts';
 import type { Once } from '../log/dedup-table.ts';
 import { TRYAGAIN } from '../replication/history.ts';
 
-/** A command that the machine has, or has answered in the present step. */
+/** A command that is pending in the state machine, or was answered in the current step. */
 export interface Ordered {
   /** Rises with each command of the link. */
   readonly ticket: number;
   readonly isWrite: boolean;
-  /** Whether the machine has answered; then `reply` is its answer. */
+  /** Whether the state machine has answered; then `reply` is its answer. */
   isKnown: boolean;
   reply: Reply;
 }
@@ -61,19 +61,19 @@ export class LinkLane<Command extends Ordered> {
     this.#refusedFrom = Math.min(this.#refusedFrom, ticket);
   }
 
-  /** The gateway begins again. A write at this place of the link would have this number. */
+  /** Handles RESUME: accepts commands again, and numbers writes so that link position `place` has `number`. */
   resume(place: number, number: number): void {
     this.#refusedFrom = Infinity;
     this.#offset = number - place;
     this.#lastNumber = 0;
   }
 
-  /** The number of the last write that the machine was given since the last RESUME; 0: there was none. */
+  /** The number of the last write that the state machine was given since the last RESUME; 0: there was none. */
   get lastNumber(): number {
     return this.#lastNumber;
   }
 
-  /** Numbers a write that the machine is given now. `again`: the number that it had when it was first sent. */
+  /** Numbers a write for the state machine. For a resent write, `again` is its original number. */
   number(place: number, again: number | undefined): number {
     this.#lastNumber = again ?? place + this.#offset;
     return this.#lastNumber;
@@ -121,14 +121,14 @@ export class LinkLane<Command extends Ordered> {
   }
 }
 
-/** Which start of which gateway is at the other end. */
+/** Identifies the gateway process at the other end: its id and start number. */
 export type Sender = Pick<Once, 'writer' | 'start' | 'hears'>;
 
 /** The lanes of one link. */
 export class LinkOrder<Command extends Ordered> {
   readonly #lanes = new Map<Partition, LinkLane<Command>>();
   readonly #sender: Sender;
-  /** The command at this place was sent before, under this number. */
+  /** The link position and original number of the latest resent write. */
   #again = { place: 0, number: 0 };
 
   constructor(sender: Sender) {
@@ -144,7 +144,7 @@ export class LinkOrder<Command extends Ordered> {
     this.#again = { place, number };
   }
 
-  /** How a write is recognised if it comes again. To be called once for each write that the machine is given. */
+  /** The write's identity for deduplication. Call it once for each write given to the state machine. */
   onceOf(lane: LinkLane<Command>, place: number): Once {
     const again = this.#again.place === place ? this.#again.number : undefined;
     const { writer, start, hears } = this.#sender;

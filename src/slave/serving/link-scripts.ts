@@ -10,7 +10,7 @@ import { isScript, shaIn, withText } from '../../redis/scripting/script-words.ts
 export class LinkScripts {
   readonly #texts = new Map<string, Buffer>();
 
-  /** `PIAZZA SCRIPT name text`, without the first two words. Without a name, all are forgotten. */
+  /** Handles the arguments of `PIAZZA SCRIPT name text`. Without arguments, forgets all scripts. */
   hear([name, text]: readonly Buffer[]): Reply {
     if (name === undefined || text === undefined) this.#texts.clear();
     // A copy: as a slice, it would keep the socket's whole buffer in memory.

@@ -58,7 +58,7 @@ export class LocalClients implements LocalSlave {
     return isAuthority(replica, now) || (isFollowerEnough && mayReadHere(host.state, ONLY, now));
   }
 
-  /** What is forwarded to another machine reads nothing here. */
+  /** Whether the commands must wait for a prefetch. Commands that will be forwarded to another server need none. */
   awaitsDisk(connection: ColdClient, requests: readonly Request[]): boolean {
     const { host, cold } = this.#parts;
     const replica = host.state.replicas[ONLY];

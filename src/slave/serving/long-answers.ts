@@ -10,9 +10,9 @@
  * The gateway asks for the parts, on the link where nobody waits behind them. Other clients of this slave get one answer, which is
  * gathered here (`redis/session/gathering.ts`).
  *
- * All parts are of the moment at which the command was evaluated, in its place among its client's others: what is in memory is
- * noted, and the store keeps a snapshot. So when the word PARTS may be told, the whole answer may be, whoever owns the
- * partition while it is read.
+ * All parts show the moment at which the command was evaluated: data in memory is captured, and the store keeps a
+ * snapshot. So if this slave may reply PARTS, it may send the whole answer, even if the partition changes owner
+ * meanwhile.
  */
 import { WriteSet } from '../../redis/keyspace/write-set.ts';
 import { partFrom } from '../../redis/types/answer-part.ts';
@@ -49,7 +49,7 @@ export function runInPart(state: State, writeSet: WriteSet, reading: Reading): R
 export const isLong = ({ answerPart: part }: WriteSet): boolean =>
   part !== undefined && part.next < part.total;
 
-/** Keeps what the read view shows now. Returns what is told instead of the answer. */
+/** Freezes the read view for a long answer, and returns the `PARTS` reply that announces it. */
 export function announceParts(
   state: State,
   reading: Reading,

@@ -18,12 +18,12 @@ import type { Request } from './request.ts';
 import type { State } from '../state.ts';
 
 /**
- * A request waits at most this share of its time for others. Its sender must learn early enough that nothing was done
- * (P6).
+ * The fraction of the request timeout that may be spent waiting for confirmation of ownership. The sender must learn
+ * early enough that nothing was done (P6).
  */
 const ASKING_SHARE = 0.5;
 
-/** Questions for requests that come within this time are sent together. */
+/** The minimum interval between confirmation requests, so that they are batched. */
 const ASK_EVERY_MS = 20;
 const ASK_AGAIN_MS = 50;
 
@@ -50,7 +50,10 @@ export function giveUpParked(state: State): void {
   }
 }
 
-/** Parks a request if the slave rests, or others of its partition still wait for that. Returns whether it did. */
+/**
+ * Parks a request if the slave is resting after slow commands, or the partition still has requests parked by a rest.
+ * Returns whether it did.
+ */
 export function parksForRest(state: State, replica: Replica, request: Request): boolean {
   if (!state.resting.has(replica) && state.config.scripts.restMs === 0) return false;
   parkForRest(state, replica, request);
@@ -63,7 +66,7 @@ export function parkForRest(state: State, replica: Replica, request: Request): v
   park(state, replica, request);
 }
 
-/** Takes out the requests that may be looked at again. */
+/** Removes and returns the parked requests that may be retried. */
 export function takeReleased({ host, parked, resting, config }: State): readonly Request[] {
   if (resting.size > 0 && config.scripts.restMs === 0)
     for (const replica of takeInTurn(resting)) host.released.add(replica);
@@ -77,7 +80,7 @@ export function takeReleased({ host, parked, resting, config }: State): readonly
   return requests;
 }
 
-/** Asks the other members, and the coordination server where they cannot say. */
+/** Asks the other members to confirm that this slave may answer, or the coordination server if they cannot. */
 export function askOthers(state: State): void {
   const { host, unsure } = state;
   if (unsure.size === 0 || host.now < askDueAt(state)) return;
@@ -102,7 +105,7 @@ const isForCoordination = ({ host, parked }: State, replica: Replica): boolean =
   return role.kind === 'owner' && role.isEstablished && (role.phase !== 'open' || isWaitingLong);
 };
 
-/** Asks again. Answers are lost when a link breaks, and a member that is gone gives none. */
+/** Repeats confirmation requests, since replies are lost when a link breaks or a member dies. */
 export function remindOthers(state: State): void {
   if (state.parked.size === 0 || state.host.now < after(state.askedAt, ASK_AGAIN_MS)) return;
   for (const [replica, waiting] of state.parked)

@@ -1,4 +1,4 @@
-/** The commands of one client that the machine has not answered yet, by partition. */
+/** The commands of one client that the state machine has not answered yet, by partition. */
 import type { Partition } from '../../common/ids.ts';
 
 /** One client's commands of one partition. */

@@ -204,7 +204,7 @@ export class PartitionReadView implements ReadView {
         noteProgress();
         if (isHidden(key) || keys.includes(key)) noted.set(key, stored);
       }
-    // What an earlier table has left does not count.
+    // Ignore the store while it still holds an earlier table's records.
     const store = isFlushed || table.hasLeftovers ? undefined : this.#state.host.tables.snapshot();
     const ahead = new PageReadAhead(this.#state.host.tables);
     const { now, aheadMs, random, encodingLimits } = this;

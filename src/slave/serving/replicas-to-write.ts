@@ -1,7 +1,7 @@
 /**
- * Redis' `min-replicas-to-write`, as `CONFIG SET` has given it. Operators raise it to keep writers away, so the error is the
- * answer at once, and scripts and transactions that only read go on. A file's value and `--min-replicas` make writes wait instead
- * (`isShort`).
+ * Redis' `min-replicas-to-write`, when set by `CONFIG SET`. Operators raise it to stop writers, so writes fail at once,
+ * while read-only scripts and transactions still run. A value from a config file or `--min-replicas` makes writes wait
+ * instead (`isShort`).
  */
 import { fault, noGoodReplicas } from '../../common/fault.ts';
 import { supports } from '../../common/feature-version.ts';
@@ -19,13 +19,16 @@ const noGoodReplicasInExec = new Failure(
   `EXECABORT Transaction discarded because of: ${noGoodReplicas.text}`,
 );
 
-/** Writes wait for no more members than `CONFIG SET` asks for. Where it asks for more than the view, they are refused. */
+/**
+ * Sets the number of members below which writes wait. `CONFIG SET` can only lower it: a higher value makes writes fail
+ * instead.
+ */
 export function noteMinCopies({ host, view }: State): void {
   if (view === undefined) return;
   host.minCopies = Math.min(replicasMinOf(view.settings), replicasMinOf(view.settings, host.replicasToWrite));
 }
 
-/** The owner does not count, as in Redis. */
+/** Whether the partition has fewer followers than `min-replicas-to-write`. As in Redis, the owner does not count. */
 export function lacksGoodReplicas({ host, replicas }: State, partition: Partition): boolean {
   const { replicasToWrite = 0 } = host;
   return replicasToWrite > 0 && (replicas[partition]?.configuration.members.length ?? 0) <= replicasToWrite;
@@ -40,7 +43,7 @@ const writes = (spec: CommandSpec | undefined, args: readonly Buffer[]): boolean
  */
 export function refusalWithoutReplicas({ view }: State, args: readonly Buffer[]): Failure | undefined {
   const [name = EMPTY] = args;
-  // An earlier gateway takes every NOREPLICAS for a reason to send the command again.
+  // An older gateway retries after any NOREPLICAS error.
   if (view !== undefined && !supports(view, 'replicas-to-write')) return fault('NOREPLICAS');
   return writes(commandOf(name), args) || isWord(name, 'flush') ? noGoodReplicas : undefined;
 }

@@ -1,4 +1,4 @@
-/** A client's request as the machine takes it: checked, assigned to a partition, and with a ticket for its answer. */
+/** A client's request for the state machine: checked, assigned to a partition, and with a ticket for its answer. */
 import type { Mark } from '../../common/mark.ts';
 import type { Time } from '../../redis/keyspace/time.ts';
 import type { User } from '../../redis/users/rights.ts';
@@ -14,7 +14,7 @@ import type { Sender } from './link-order.ts';
 import type { Trace } from '../replication/tracing.ts';
 import type { Instant, Stamp } from '../../common/time.ts';
 
-/** Looks at a partition as a whole, at this time. */
+/** A read of a whole partition, such as a scan, at the given time. */
 export type Look = (time: Time) => Reply;
 
 export interface KeyLocation {
@@ -39,7 +39,7 @@ export interface ClientCommand extends KeyLocation {
   readonly user?: User | undefined;
   /** `CLIENT NO-TOUCH` */
   readonly isNoTouch?: boolean | undefined;
-  /** The mark under which the command is reported in the news (M10). */
+  /** The tag that identifies the command in change notifications (M10). */
   readonly mark?: Mark | undefined;
   readonly run: Run | { readonly kind: 'look'; readonly look: Look };
   /** Whether the command may need more disk space. */
@@ -48,13 +48,13 @@ export interface ClientCommand extends KeyLocation {
   readonly own?: Own | undefined;
   /** Set if a gateway confirms the answers to its writes up to `upTo`. The command then does nothing else. */
   readonly heard?: { readonly by: Sender; readonly upTo: number } | undefined;
-  /** For a blocking command: it blocks as this waiter if it finds nothing. */
+  /** Set for a blocking command: the waiter to queue if the command finds nothing. */
   readonly waiter?: Waiter | undefined;
   /** Set if the client has asked for a timing trace. */
   readonly trace?: Trace | undefined;
 }
 
-/** A request that needs the machine: a write, or a read that cannot be answered at once. */
+/** A request that needs the state machine: a write, or a read that cannot be answered at once. */
 export interface Request extends ClientCommand {
   readonly ticket: number;
   /** Identifies the connection. The requests of one connection take effect in order. */

@@ -3,10 +3,10 @@
  *
  *     WATCH k ─► notes the count, and whether k exists     a write to k ─► counts     EXEC ─► both are as they were, or nil
  *
- * A key that expires, is evicted or is flushed needs no count: it has existed, and does not at EXEC.
+ * Expiry, eviction and flushes need no counting: EXEC sees that the key no longer exists.
  *
- * Invariant: every entry that has joined the log since a key was watched was evaluated by this owner. Otherwise the owner has
- * other `WatchedKeys`, in which no earlier watch holds.
+ * Invariant: this owner has evaluated every entry logged since a key was watched. Any other log change replaces the
+ * `WatchedKeys`, which invalidates all earlier watches.
  */
 import { databaseOf, type Key } from '../../common/ids.ts';
 import { isModification, type KeyChange } from '../../common/key-change.ts';
@@ -86,7 +86,10 @@ export class WatchedKeys {
     if (changes.some((change) => isSwap(change) && change.events[0] !== 'flush')) this.#noteSwap(swap());
   }
 
-  /** SWAPDB writes the keys that exist in either database. Swaps that undo each other leave no trace of which those were. */
+  /**
+   * Counts SWAPDB as a write to watched keys that exist in either database. If swaps cancel out, the databases involved
+   * are unknown, so all count.
+   */
   #noteSwap({ before, after, isStored }: Swap): void {
     const isUndone = before.record.equals(after.record);
     for (const counter of this.#counters.values()) {
@@ -101,6 +104,6 @@ export class WatchedKeys {
 export interface Swap {
   readonly before: DatabaseMap;
   readonly after: DatabaseMap;
-  /** Takes a key with its stored database. */
+  /** Whether a key exists, given with its stored database number. */
   readonly isStored: Exists;
 }

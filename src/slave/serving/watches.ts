@@ -3,13 +3,13 @@ import { noteProgress } from '../../common/progress.ts';
 import { watchedBytesMax, watchWeightOf } from '../../redis/session/transactions/watching.ts';
 import type { Watch } from './watched-keys.ts';
 
-/** A link has room for several clients that each watch all they may. */
+/** A link's memory limit for watches, as a multiple of one client's limit. */
 const CLIENTS_MAX = 2;
 
 /** The lower limit during an upgrade, when gateways do not report ended watches, so most kept watches are stale. */
 const EARLIER_BYTES_MAX = 32 << 20;
 
-/** What a watch takes besides its keys. */
+/** The memory overhead of a watch, excluding its keys. */
 const WATCH_BYTES = 256;
 
 const weightOf = ({ keys }: Watch): number =>
@@ -20,7 +20,10 @@ export class Watches {
   #bytes = 0;
   #isClosed = false;
 
-  /** A number that is in use keeps its watch. Beyond the limit the oldest are forgotten, and their transactions do nothing. */
+  /**
+   * Adds a watch, unless its number is in use. Over the limit, the oldest watches are dropped, and their transactions
+   * abort.
+   */
   keep(number: number, watch: () => Watch, areEndsTold = true): void {
     if (this.#isClosed || this.#kept.has(number)) return;
     const kept = watch();
@@ -44,7 +47,7 @@ export class Watches {
     return numbers.filter((number) => this.#forget(number)).length === numbers.length;
   }
 
-  /** The connection has closed. A WATCH of it that is still parked watches nothing. */
+  /** Ends all watches when the connection closes, and ignores any WATCH that is still parked. */
   close(): void {
     this.#isClosed = true;
     this.forget();

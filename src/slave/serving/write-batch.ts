@@ -46,7 +46,7 @@ export interface PendingEntry {
   /** The values that some keys had before this entry, from which patches are computed. */
   bases: KeyMap<Buffer> | undefined;
   bytes: number;
-  /** Whether anything is to be logged: effects, or what a client's numbered write was answered. */
+  /** Whether the entry must be logged: it has effects, or the answer to a client's numbered write. */
   isNeeded: boolean;
   /** How many entries are drafted for the partition already. */
   drafted: number;
@@ -56,7 +56,7 @@ export class WriteBatch {
   readonly kept: KeptAnswers;
   /** Undefined if there is no `maxmemory`. */
   eviction: { makeRoom(replica: Replica): 'room' | 'later' | 'full' } | undefined = undefined;
-  /** The size of the replies that blocked readers of gateways were served with. */
+  /** The total size of this batch's replies to gateways' blocked readers. */
   deliveredReadBytes = 0;
   readonly #state: State;
   readonly #pendingEntries = new Map<Replica, PendingEntry>();
@@ -70,7 +70,7 @@ export class WriteBatch {
     this.kept = new KeptAnswers(state);
   }
 
-  /** Whether further writes must wait until what there is has been written. */
+  /** Whether further writes must wait until this batch is durable. */
   get isFull(): boolean {
     return this.#bytes >= this.#state.host.limits.stepBytes;
   }
@@ -103,9 +103,9 @@ export class WriteBatch {
   }
 
   /**
-   * Adds what a command did, and the removal of the expired keys that it met. A client that is told that they are gone must
-   * not see them again (W4). For an expired field, any entry of this time will do (H1). Returns whether there are effects.
-   * `changes`: the events, if no command tells them.
+   * Adds a command's effects, and deletions of the expired keys that it met, so that those cannot reappear (W4). An
+   * expired field needs only some entry with this timestamp (H1). Returns whether there are effects. `changes` gives
+   * the keyspace events of writes that do not come from a command.
    * @throws BrokenStore, and then nothing was added.
    */
   add(
@@ -174,7 +174,7 @@ export class WriteBatch {
     return true;
   }
 
-  /** The expired keys that a command has met, and that may be removed. During a move in they stay (T2). */
+  /** The expired keys that a command has met, and that may be removed. An inbound move keeps them (T2). */
   #removable({ expired: met }: WriteSet): readonly Key[] {
     return met.length > 0 && keepsExpired(this.#state.move) ? [] : met;
   }
@@ -280,7 +280,7 @@ export class WriteBatch {
 const NOTHING: readonly Effect[] = [];
 const NO_KEYS: readonly Key[] = [];
 
-/** What a command has done, in the databases that clients select. `given`: the events, if no command tells them. */
+/** A command's keyspace events, with client-visible database numbers. `given` is for writes without a command. */
 const changesBy = (
   writeSet: WriteSet,
   args: readonly Buffer[],
@@ -398,7 +398,7 @@ function abandonedBy(
   return Array.from(roots, abandonment);
 }
 
-/** Keys that were written again need no removal. */
+/** Deletions for the expired keys in `met`, except those that `effects` write anyway. */
 function removalsOf(met: readonly Key[], effects: readonly Effect[]): readonly Effect[] {
   const removals = new KeyMap<Effect>();
   for (const key of met) removals.set(key, { kind: 'delete', key });
@@ -406,7 +406,7 @@ function removalsOf(met: readonly Key[], effects: readonly Effect[]): readonly E
   return [...removals.values()];
 }
 
-/** The dedup entries on which writes are judged. Only an owner evaluates writes. */
+/** The owner's dedup table, against which writes are checked. */
 export function dedupTableOf({ role }: Replica): DedupTable {
   invariant(role.kind === 'owner', 'writes are evaluated by the owner');
   return role.dedupTable;

@@ -1,6 +1,6 @@
 /**
- * What was lately read, as the answers that GET sends. So a popular value is not searched for, copied and encoded each
- * time, and neither is a key that many ask for and that is not there.
+ * Caches recent reads as encoded GET replies, so that hot keys are not looked up, copied and encoded each time. Missing
+ * keys are cached, too.
  *
  *     the key's hash ─► index: four places ─► ring:  … │ head │ key │ answer │ …
  *
@@ -28,7 +28,7 @@ import type { Table } from './tables.ts';
 const RING_BYTES = 64 << 20;
 const FIRST_BYTES = 4 << 20;
 
-/** The ring doubles at its end if more than this share of the new entries had been there before. */
+/** A full ring doubles if more than this fraction of its new entries are for keys that it had evicted. */
 const RETURNED_SHARE_MAX = 1 / 8;
 
 /** A larger value costs little more to read than to send, and would drive out too many others. */
@@ -72,7 +72,7 @@ export class AnswerCache {
   #lap = 1;
   #end = 0;
   #usableBytes: number;
-  /** Since the ring's end was last reached: new entries, and those among them that the index still knew. */
+  /** The entries added since the ring was last full, and how many of them were for evicted keys still in the index. */
   #made = 0;
   #returned = 0;
 
@@ -160,7 +160,7 @@ export class AnswerCache {
     return putText(ring, putBytes(ring, putText(ring, from, `$${value.length}\r\n`), value), '\r\n');
   }
 
-  /** This key is about to change. */
+  /** Invalidates a key that is about to change. */
   forget(name: Key): void {
     if (!isRemembered(name)) return;
     this.forgetAt(this.#name, 0, putText(this.#name, 0, name));

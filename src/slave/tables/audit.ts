@@ -1,4 +1,6 @@
-/** Checks and counts records, in any order: at a start, or for a large store in a thread after it (I5, I16). */
+/**
+ * Verifies and counts records, in any order: at startup or, for a large store, later in a background thread (I5, I16).
+ */
 import { DatabaseCounts } from '../../common/database-counts.ts';
 import type { Key, Partition } from '../../common/ids.ts';
 import type { StoredRecord } from '../../common/store/ordered-store.ts';
@@ -18,7 +20,7 @@ export class TableAudit {
   readonly elsewhere = new DatabaseCounts();
   readonly paged = new PagedKeys();
 
-  /** @throws BrokenStore if it does not match its checksum. */
+  /** @throws BrokenStore if the record does not match its checksum. */
   take(record: StoredRecord): void {
     const stored = decodeRecord(record.key, record.value);
     const key = keyOfRecord(record);

@@ -3,10 +3,11 @@
  *
  *     frozen ─► its rows are packed, a slice in each step ─► merged (`merge.ts`) ─► committed ─► `finish`
  *
- * Writes go on meanwhile, into the next memtable. The merge is a job for the store's thread, where there is one. Only a small one
- * into a small store runs here: that is not worth a thread, and cannot wait long for the disk.
+ * Writes continue meanwhile, into the next memtable. The merge runs in the store's thread, if there is one. A small
+ * merge into a small store runs in the main thread, since it is cheap and cannot block long on the disk.
  *
- * Invariant: the commit takes the store from `table.checkpointed` to the position at the beginning, whatever is applied later.
+ * Invariant: the commit advances the store from `table.checkpointed` to the position at the freeze, whatever is applied
+ * later.
  */
 import type { Key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
@@ -27,7 +28,9 @@ import type { Job, TableChange, TableStore } from '../../storage/table-store.ts'
 /** What it costs to pack a key, as a share of merging it. */
 const PACKING_COST = 1 / 4;
 
-/** Whether a checkpoint may have many keys, since it takes neither this thread nor much memory. */
+/**
+ * Whether large checkpoints are cheap: they run in another thread, and the store is small enough to need little memory.
+ */
 export const takesManyKeys = ({ runsJobs, bytes }: TableStore, limits: Limits): boolean =>
   runsJobs && bytes <= scaledToMemory(limits.smallStoreBytes);
 

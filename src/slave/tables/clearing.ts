@@ -21,7 +21,7 @@ export interface ClearingPlan {
 
 const spanOf = (key: Buffer): Span => ({ from: key, to: keyAbove(key) });
 
-/** The sum goes last: while it is there, it says what the rest belongs to. */
+/** The spans to delete, in order. The sum comes last, since recovery needs it to identify the remaining records. */
 const spansOf = (id: TableId): readonly Span[] => [
   longDedupEntriesSpan(id),
   dataSpan(id),

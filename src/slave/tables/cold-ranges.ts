@@ -15,7 +15,7 @@ const MISSING_MS_MAX = 3_000;
 export class Misses {
   #misses: { count: number; readonly since: Instant } | undefined;
 
-  /** Whether the reader should come again, instead of waiting for the disk. */
+  /** Whether the reader should retry later, instead of blocking on the disk. */
   shouldReturn(isMissing: boolean, now: Instant): boolean {
     if (isMissing && this.#mayMiss(now)) return true;
     this.#misses = undefined;

@@ -30,21 +30,24 @@ const USUAL_JOB_KEYS = 150_000;
 const PROGRESS_MS_MAX = 60_000;
 
 export class CommitWatch {
-  /** Until when a large commit may keep clients waiting, here or at the replicas. The slave counts as busy so long (B2). */
+  /** Until when a large commit may delay clients, here or at the replicas. The slave counts as busy until then (B2). */
   largeUntil = LONG_AGO;
   /** How long commits of the log took. */
   readonly durations = emptyHistogram();
   /** When each commit of the log that is under way was handed to the store. */
   readonly #since = new Deque<Instant>();
   #bytes = 0;
-  /** When a checkpoint that commits of the log wait for reached the store, or ended. The disk's time counts from then. */
+  /** When a checkpoint that stalls log commits was submitted or finished. The hang timeout counts from then. */
   #freedAt = LONG_AGO;
   #wasHeldUp = false;
   #progress: number | undefined;
   #progressAt = LONG_AGO;
   readonly #stallBytes: () => number;
 
-  /** `stallBytes`: what commits wait for in a write stall, also while its checkpoint is still being made. */
+  /**
+   * `stallBytes` returns the bytes to be written before a write stall ends, even if their checkpoint is not submitted
+   * yet.
+   */
   constructor(stallBytes: () => number = () => 0) {
     this.#stallBytes = stallBytes;
   }
@@ -69,7 +72,9 @@ export class CommitWatch {
     this.#bytes -= bytes;
   }
 
-  /** `progress`: the store's `jobProgress`. A checkpoint that is slow for lack of a processor says nothing about the disk. */
+  /**
+   * Notes the store's `jobProgress`, so that a checkpoint that is short of processor time is not taken for a hung disk.
+   */
   noteProgress(progress: number | undefined, now: Instant): void {
     const { isHeldUp } = this;
     if (progress !== this.#progress && isHeldUp) this.#progressAt = now;

@@ -1,6 +1,5 @@
 /**
- * Which keys of a table have expired. Those that were written lately are not in the store yet, and some live for less time
- * than they need to get there.
+ * Finds a table's expired keys, in the store and in the memtables, since a key may expire before it is checkpointed.
  *
  * A removed key stays in the store's expiry index until the next checkpoint. The table remembers up to where the
  * memtables supersede all keys of the index, so that those are skipped only once.

@@ -55,7 +55,7 @@ export class ExpiryCounts {
   readonly #budget: ReadBudget;
   readonly #replaced: WeakMap<Memtable, boolean[]>;
 
-  /** `replaced` remembers for the first rows of a memtable whether their keys had a time to live before it. */
+  /** `replaced` caches, by memtable and row, whether the key's previous value had a time to live. */
   constructor(store: TableStore, budget: ReadBudget, replaced: WeakMap<Memtable, boolean[]>) {
     this.#store = store;
     this.#budget = budget;

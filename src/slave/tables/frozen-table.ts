@@ -1,4 +1,4 @@
-/** All that a table has committed at one moment, for a reader that takes many turns. Making one copies nothing. */
+/** A snapshot of a table's committed data, for a reader that spans many turns. Creating it copies nothing. */
 import type { Key } from '../../common/ids.ts';
 import type { TableStore } from '../../storage/table-store.ts';
 import { dataKey } from '../log/store-layout.ts';
@@ -15,7 +15,7 @@ export interface FrozenTable {
 
 export function freezeTable(store: TableStore, table: Table): FrozenTable {
   const { active, frozen } = table.memtables;
-  // What an earlier table has left in the store does not count.
+  // Ignore the store while it still holds an earlier table's records.
   const snapshot = table.hasLeftovers ? undefined : store.snapshot();
   const pin = active.pin();
   return {

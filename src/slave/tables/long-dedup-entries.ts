@@ -16,7 +16,7 @@ import { type Span, sumKey, type TableId, partitionOfTable } from '../log/store-
 /** The version of each long dedup entry that the store has, or gets with the current checkpoint. */
 export type StoredDedupEntries = ReadonlyMap<WriterId, string>;
 
-/** As much of a table as matters here. */
+/** The fields of `Table` that this file uses. */
 interface DedupEntries {
   readonly id: TableId;
   readonly stamp: Stamp;
@@ -71,7 +71,7 @@ export function checkLongDedupEntry(id: TableId, value: Buffer): void {
 /** @throws BrokenStore when a checksum does not match. */
 export function recoverLongDedupEntries(store: OrderedStore, table: DedupEntries): void {
   const { from, to } = longDedupEntriesSpan(table.id);
-  // What a partition keeps is limited (`serving/kept-answers.ts`).
+  // An unlimited read is safe, since the reply cache is bounded (`serving/kept-answers.ts`).
   for (const { value } of store.range(from, to, { records: Infinity, bytes: Infinity })) {
     checkLongDedupEntry(table.id, value);
     table.dedupTable.take(value, CHECKSUM_BYTES, value.length, table.stamp);

@@ -14,7 +14,7 @@ import type { Memtable } from './memtable.ts';
 /** The number of neighbouring slots in one group. */
 const GROUP_SLOTS = 16;
 
-/** A key in the store has up to two numbers of this range behind its partition. */
+/** The range of a u16. A store key has up to two of them (database and slot) after its table id. */
 const NUMBERS = 2 ** 16;
 
 interface Group {
@@ -41,7 +41,7 @@ export class MemtableOrder {
     this.#id = id;
   }
 
-  /** Each row with its key in the store as a text. Nothing may be added meanwhile. */
+  /** Yields a span's rows in store order, each with its store key as a string. Nothing may be added meanwhile. */
   *within({ from, to }: Span): Generator<readonly [place: string, row: number], undefined> {
     this.#groupNewRows();
     const low = from.toString('latin1');

@@ -1,10 +1,10 @@
 /**
- * A memtable: for each key, where its last effect is in the log's own buffers. It has no object for a key, so the garbage
- * collector has nothing to copy or to mark.
+ * A memtable: maps each key to the location of its last effect in the log's buffers. It creates no object per key, so
+ * the garbage collector has nothing to copy or mark.
  *
  *     hash of the key ─► index: hash │ row ─► row: name, value, database, kind ─► the log's bytes
  *
- * Rows are in the order in which their keys came, and never leave. So nothing that is seen depends on the hash.
+ * Rows are in insertion order, and are never removed. So no visible behaviour depends on the hash.
  */
 import { DatabaseCounts } from '../../common/database-counts.ts';
 import {
@@ -22,7 +22,7 @@ import { EMPTY } from '../../common/util/empty.ts';
 import type { Written } from '../log/entry.ts';
 import type { StoredValue } from './record.ts';
 
-/** The words of a row. Buffers are named by their place in a list. */
+/** The offsets of a row's 32-bit fields. Buffers are identified by their index in `#buffers`. */
 const NAME_BUFFER = 0;
 const NAME_FROM = 1;
 const NAME_TO = 2;

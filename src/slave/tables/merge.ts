@@ -3,8 +3,9 @@
  *
  *     read: what each row replaces, and so the differences ─► write: all changes, as one transaction
  *
- * It is a function of its plan and of what is stored. So it can run in the store's thread (`io/store/checkpoint-worker.ts`), and
- * in place. Nothing is written before all that it replaces was found intact (K2).
+ * A merge depends only on its plan and the store's contents, so it can run in the store's thread
+ * (`io/store/checkpoint-worker.ts`) or in the main thread. Nothing is written until all replaced records are verified
+ * (K2).
  */
 import { DatabaseCounts } from '../../common/database-counts.ts';
 import { databaseOf, type Key, SLOTS } from '../../common/ids.ts';
@@ -95,7 +96,7 @@ export class Merge implements Work {
   readonly #packs: Buffer[] = [];
   readonly #starts: number[] = [];
   readonly #order: Float64Array;
-  /** For each row that was read: when the record expires that it replaces. */
+  /** The expiry time of the record that each row replaces, or `NOT_STORED`. */
   readonly #replaced: Float64Array;
   /** The records of long keys, which do not fit in place. */
   readonly #long = new Map<number, Buffer>();

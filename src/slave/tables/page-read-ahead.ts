@@ -18,7 +18,7 @@ export class PageReadAhead {
     this.#store = store;
   }
 
-  /** To be told of each record that is read. */
+  /** Call this for each record that is read. */
   note(table: Table, key: Key, stored: StoredValue | undefined): void {
     if (stored === undefined || databaseOf(key) !== PAGES || !this.#store.isCold) return;
     if (heightOf(stored.value) === 1) {

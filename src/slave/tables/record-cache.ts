@@ -53,7 +53,7 @@ export class RecordCache {
     return this.#younger.size + this.#older.size === 0;
   }
 
-  /** This key is about to change. */
+  /** Invalidates a key that is about to change. */
   forget(name: Key): void {
     if (this.#younger.size > 0) this.#younger.delete(name);
     if (this.#older.size > 0) this.#older.delete(name);

@@ -1,6 +1,6 @@
 /**
- * A record in a table: `u32 checksum │ f64 expires at (0: never) │ value`. The time has the sign bit, also if it is 0, when the
- * value is that of a collection (`redis/keyspace/record.ts`). Before the value of a long key stands `u16 length │ rest of its name`
+ * A record in a table: `u32 checksum │ f64 expires at (0: never) │ value`. The time's sign bit, even on 0, marks a
+ * collection (`redis/keyspace/record.ts`). For a long key, `u16 length │ rest of its name` precedes the value
  * (`log/store-layout.ts`).
  *
  * The checksum covers the key, too, so that a record under a wrong key is noticed. The pages of the store have no

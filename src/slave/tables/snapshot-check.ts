@@ -2,9 +2,9 @@
  * Compares what a backup has read of a partition with the sum in the same snapshot, to detect records hidden by damage
  * (K5).
  *
- * It counts the records that were given out, each once, and reads the hidden ones behind them itself. A reader that leaves out
- * keys of its own accord is not checked, since the totals would say nothing then. Where the reader's order is not that
- * of the store, it reads all the rest itself.
+ * The check counts each record sent to the reader once, and then reads the hidden records itself. If the reader skips
+ * keys, the check is abandoned, since the totals could not match. If the reader departs from store order, the check
+ * reads all remaining records itself.
  */
 import { keyAbove, type StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
@@ -23,7 +23,7 @@ export class SnapshotCheck {
   #last: Buffer;
   /** Neither the reader nor this check returns to anything before this key, even if a page is asked for twice. */
   #passed: Buffer;
-  /** The end of what the snapshot need not show any more. */
+  /** The snapshot may have dropped records before this key. */
   #givenUp: Buffer;
   #count = 0;
   #digest = 0;
@@ -36,26 +36,26 @@ export class SnapshotCheck {
     this.#last = this.#passed = this.#givenUp = dataSpan(id).from;
   }
 
-  /** Returns whether the snapshot may forget what this record was. */
+  /** Lets the snapshot drop this record if the reader is past it. Returns whether it may. */
   giveUp(key: Buffer): boolean {
     if (key.compare(this.#passed) >= 0) return false;
     this.#givenUp = this.#passed;
     return true;
   }
 
-  /** Whether a page cannot be read from this key on any more. */
+  /** Whether the snapshot may have dropped records at or after `from`. */
   hasGivenUp(from: Buffer): boolean {
     return from.compare(this.#givenUp) < 0;
   }
 
-  /** What the reader takes from now on is not what comes next in the store. */
+  /** Stops counting the reader's records, because it no longer reads in store order. */
   leaveReader(): void {
     this.#followsReader = false;
   }
 
   /**
-   * A page is read from this key on.
-   * @throws BrokenStore if what lies before it was not left out by the reader, but put there by damage.
+   * Notes that a page begins at `from`, and abandons the check if the reader has skipped records.
+   * @throws BrokenStore if the first skipped record is damaged or out of order.
    */
   beginAt(from: Buffer): void {
     const next = keyAbove(this.#last);
@@ -84,7 +84,7 @@ export class SnapshotCheck {
   }
 
   /**
-   * To be called when the last visible key was taken, until it returns true.
+   * Checks a slice of the remaining records. After the last visible key, call it until it returns true.
    * @throws BrokenStore if the snapshot is not what its sum says.
    */
   finish(): boolean {

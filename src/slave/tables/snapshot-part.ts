@@ -1,4 +1,4 @@
-/** Reads a table in parts, in the order of the store and with what only the memtables have yet: for snapshots and scans. */
+/** Reads a table in parts, in store order and merged with the memtables, for snapshots and scans. */
 import type { Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import {

@@ -27,7 +27,8 @@ const PART = { records: 4_096, bytes: 4 << 20 };
 type Store = OrderedStore & Pick<TableStore, 'deferredCheck'>;
 
 /**
- * Reads a table back when a slave starts, and checks all of it (I5), unless that is deferred. `guard` may catch the damage of its records.
+ * Loads a table at startup, and verifies all its records (I5) unless that is deferred. `guard` may catch damage in the
+ * records.
  * @throws BrokenStore when a record or the sum does not match.
  */
 export function recoverTable(
@@ -130,8 +131,8 @@ function countRecords(store: OrderedStore, table: Table): Totals {
 }
 
 /**
- * The deferred check has counted what the start had assumed (I16).
- * @throws BrokenStore if that does not match.
+ * Compares the deferred check's counts with the totals assumed at startup (I16).
+ * @throws BrokenStore if they differ.
  */
 export function confirmTable(table: Table, all: AllCounted): void {
   const { partition, assumed } = table;

@@ -3,8 +3,8 @@
  *
  *     records ─► the sum and the long dedup entries ─► the indexes of what expires ─► do the totals agree?
  *
- * It holds no snapshot, since the store's file grows while one is open. It keeps totals of what it has passed instead, and a checkpoint
- * corrects them for each key that it changes there. It does not know when it is advanced, or how far.
+ * The pass holds no snapshot, since an open snapshot makes the store's file grow. Instead it keeps running totals,
+ * which checkpoints correct for each changed key before the cursor. The caller sets the pace.
  *
  * Invariant: while no checkpoint is under way, the totals are those of what the store should hold before the cursor.
  */
@@ -51,7 +51,7 @@ interface Stage extends Span {
 interface Totals {
   count: number;
   digest: number;
-  /** The digest of the index entries that the records call for, less that of those which are there. */
+  /** The digest of the expected expiry index entries, minus the digest of those found. It must end at 0. */
   unindexed: number;
 }
 

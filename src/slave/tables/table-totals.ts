@@ -1,5 +1,6 @@
 /**
- * What a start would otherwise learn only from all records of a table (I16). A checkpoint of a large store writes it with the sum.
+ * A table's totals, which spare startup from reading all records (I16). A large store's checkpoints write them with the
+ * sum.
  *
  *     u32 checksum │ the sum without its dedup entries │ f64 expiring │ f64 bytes │ for each other database: f64 number, keys, expiring
  *

@@ -5,9 +5,9 @@
  *     checkpoint: the memtable is frozen ──► one commit of the store ──► it is dropped
  *     a wipe or a flush:   an empty table takes its place (`generations.ts`)
  *
- * Commits of the tables' store and of the log's store have no common order. They need none: what is checkpointed is durable
- * in the log already, and the sum of a table in the store says which incarnation it is. Nor does this store need a journal:
- * nobody waits for a checkpoint, and the log can bring back what it writes.
+ * Commits of the table store and of the WAL need no common order: checkpointed data is already durable in the WAL, and
+ * a table's stored sum names its incarnation. The table store needs no log of its own either: no client waits for a
+ * checkpoint, and the WAL can redo it.
  *
  * Whether a partition belongs to `own` or to `previous` is not stored here. It follows from the configuration, so a
  * promotion moves no data. Only committed effects enter a table; before that they are in the log. A later write of a
@@ -107,11 +107,11 @@ export interface Table {
   nextExpiry: number | undefined;
   /** No key in the memtables expires before this. */
   heldExpiry: number;
-  /** For each index of what expires: the memtables have all keys before this place (`expired.ts`). */
+  /** For each expiry index, the position before which the memtables supersede all keys (`expired.ts`). */
   passed: Buffer[];
   /** The checkpoint that is under way. */
   checkpointing: { readonly isFirst: boolean } | undefined;
-  /** What the start has taken from its sum and totals, until the deferred check has counted the records (I16). */
+  /** The stored totals that startup has trusted, until the deferred check has counted the records (I16). */
   assumed: Omit<Counted, 'paged'> | undefined;
   /** The scrub pass over this table that is under way. */
   scrub: TableScrub | undefined;
@@ -165,7 +165,7 @@ export const emptyTable = (
   exactFrom: Infinity,
 });
 
-/** To be called before anything is concluded from what the store does not have. */
+/** Call before trusting that a record is absent. @throws BrokenStore if the table is damaged. */
 export function checkComplete({ isDamaged, partition }: Table): void {
   if (isDamaged) throw new BrokenStore(`the table of partition ${partition} may lack records`);
 }
@@ -228,7 +228,7 @@ export interface Memory {
 /** Returns the value that a patch applies to, or undefined if damage has destroyed it. */
 export type BaseOf = (table: Table, name: Key) => Buffer | undefined;
 
-/** Applies an entry that is committed now. Its values are not copied. A flush in it is done already. */
+/** Applies a newly committed entry, without copying its values. The caller has already applied any flush in it. */
 export function apply(table: Table, entry: Entry, memory: Memory, baseOf: BaseOf): void {
   const { epoch, seq } = entry;
   invariant(seq > table.applied.seq, () => `entry ${seq} is applied after ${table.applied.seq}`);
@@ -238,7 +238,7 @@ export function apply(table: Table, entry: Entry, memory: Memory, baseOf: BaseOf
   if (isFlush(entry)) effect.next();
   while (effect.next()) {
     const written = effect.isPatch ? patchedBy(effect, baseOf(table, effect.key)) : effect;
-    // Only keys of database 0 are remembered. The same name elsewhere is forgotten for nothing, which does no harm.
+    // The cache has only keys of database 0. Invalidating the name for a write to another database is harmless.
     memory.forgetAt(effect.buffer, effect.keyFrom, effect.keyTo);
     hold(table, written, memory);
   }
@@ -252,7 +252,7 @@ function patchedBy(effect: EffectReader, base: Buffer | undefined): Written {
   return { key, database, nameBuffer, keyFrom, keyTo, ...value };
 }
 
-/** A part of a snapshot, and what belongs to all of it. */
+/** A part of a snapshot, with the partition's dedup entries and clock. */
 export interface Taken {
   readonly records: readonly Effect[];
   readonly dedupEntries: Buffer;
@@ -294,7 +294,7 @@ const NO_VALUE: StoredValue = { value: EMPTY, isCollection: false, expiresAt: 0 
 /** Puts an effect into the memtable. Avoids `written.key` where possible, which builds a string. */
 function hold(table: Table, written: Written, { records }: Memory): void {
   const before = table.memtables.active.put(written);
-  // The cache takes no key while a memtable has it.
+  // Only a key's first write must invalidate the cache, which never stores keys that are in a memtable.
   if (before === 'nothing' && !records.isEmpty) records.forget(written.key);
   if (written.isCollection || before !== 'other') table.paged.note(written);
   if (written.database >= DATABASES_MAX) holdHidden(table, written);

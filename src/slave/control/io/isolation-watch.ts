@@ -1,4 +1,4 @@
-/** A slave that has heard nobody for a failure timeout sends its clients elsewhere (P6). `isolation.ts` says when that is. */
+/** Closes client connections once this slave is isolated for a failure timeout (P6), as detected by `isolation.ts`. */
 import { now } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import type { Instant } from '../../../common/time.ts';

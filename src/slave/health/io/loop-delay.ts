@@ -1,5 +1,6 @@
 /**
- * The longest stall of the event loop between two health reports. Heartbeats have only a sample, and miss most short ones.
+ * Measures the longest event loop stall between two health reports. Heartbeats only sample the lag, and miss most short
+ * stalls.
  * Node's `monitorEventLoopDelay` misses the stall that follows each reset.
  */
 import { now } from '../../../common/io/clock.ts';

@@ -18,8 +18,8 @@ import { openFile } from '../../../storage/io/node-files.ts';
 const NAME = /^backlog\.\d+$/;
 
 /**
- * The free space that the backlog leaves, as a multiple of the reserve. Writes are refused below the reserve, and dumps
- * a little above.
+ * The free space that the backlog leaves, as a multiple of the disk reserve. Writes are refused below the reserve, and
+ * dumps are refused slightly earlier.
  */
 const SPARE_RESERVES = 2;
 

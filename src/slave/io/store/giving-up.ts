@@ -4,7 +4,10 @@ import type { SlaveOptions } from '../running-slave.ts';
 import { failureLine, lackedSpace, markFailed } from '../store-identity.ts';
 import { mayRebuild } from './store-opening.ts';
 
-/** After damage the process starts again, with an empty store. A disk that refuses writes would only fail again. */
+/**
+ * After damage, restarts the process with an empty store if allowed. After a write error, exits: the disk would fail
+ * again.
+ */
 export function giveUpStore(options: SlaveOptions, error: Error): void {
   const { config, ending } = options;
   const isMarked = !lackedSpace(error) && config.storage === 'lmdb' && markFailed(config.dir, error.message);

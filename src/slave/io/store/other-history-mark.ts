@@ -9,7 +9,7 @@ const FILE = 'OTHER-HISTORY';
 
 const lineFor = (dir: string): string => `the slave in ${dir} cannot join: ${OTHER_HISTORY}`;
 
-/** Returns the line with which the process is to end. */
+/** Writes the marker file, and returns the error message to exit with. */
 export function markOtherHistory(dir: string, why: string): string {
   try {
     writeFileSync(join(dir, FILE), `${why}\n`, { flush: true });

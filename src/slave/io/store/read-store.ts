@@ -61,7 +61,7 @@ export async function readStore(
   const state = salvaged(store, recovered, log);
   const tables = replicasOf(state).map(({ table }) => table);
   noteSalvaged(state.host, tables, damage);
-  // The numbers of the records that were lost must not come again.
+  // Skip ahead, so that the indexes of lost WAL records are never reused.
   state.records.nextIndex = Math.max(state.records.nextIndex, Math.floor(wallNow()) * RECORDS_A_MS);
   return { taken, state };
 }

@@ -1,6 +1,6 @@
 /**
- * Deletes data that a slave has set aside, once it cannot be the last copy of anything (I15). The newest stays for whoever looks
- * for the cause, unless its space is needed: the rebuild of a store that fills half the disk would never end.
+ * Deletes damaged data that a slave has set aside, once it cannot be the last copy of anything (I15). The newest folder
+ * is kept for diagnosis, unless disk space is low: a store that fills half the disk could otherwise never be rebuilt.
  */
 import type { Log } from '../../../common/io/log.ts';
 import { deleteSetAside } from '../../../storage/integrity/io/set-aside.ts';

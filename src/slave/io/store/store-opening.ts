@@ -39,7 +39,7 @@ export interface Opening {
   readonly events: StoreEvents;
 }
 
-/** Whether an empty store would be filled by others. */
+/** Whether a damaged store may be replaced by an empty one, for other slaves to refill. */
 export const mayRebuild = ({ config, isOnlyMachine }: SlaveOptions): boolean =>
   isOnlyMachine !== true && config.salvage === 'no';
 

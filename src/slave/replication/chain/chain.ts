@@ -9,9 +9,9 @@
  * tail is the first to know. The acknowledgement travels back up and commits the entry at each node, and at last at the
  * head, which answers the client.
  *
- * What was sent and is not yet acknowledged (*Sent* in the paper) is the log between `acked` and `sent` of the next
- * node. None of it is dropped; when it becomes too much, clients wait (`requests.ts`). A node whose next one is new, or
- * back, asks where that one's log ends, and sends from there.
+ * The unacknowledged entries (*Sent* in the paper) are those between the next node's `acked` and `sent`. They are never
+ * dropped; if there are too many, clients wait (`requests.ts`). When a node's successor is new or returns, the node
+ * asks where the successor's log ends, and sends from there.
  *
  * Invariants
  *   1. Everything in the log of an in-sync replica is held durably by every node before it.
@@ -50,7 +50,7 @@ function pass(replica: Replica, host: Host): void {
       else bringUpToDate(replica, host);
       continue;
     }
-    // A node that had nothing to acknowledge was rightly silent. Its silence counts from now on.
+    // Restart the silence timer of a node that had nothing to acknowledge until now.
     if (progress.acked >= progress.sent) progress.probedAt = host.now;
     for (let entry = log.entryAt(progress.sent + 1); entry && entry.seq <= durable;) {
       host.out.append(progress.member.slave, host.now, { partition, epoch, committed, entry });

@@ -74,7 +74,7 @@ export function dueAt(replica: Replica, host: Host): Instant {
     : after(candidacy.askedAt, ASK_AGAIN_SHARE * host.leaseMs);
 }
 
-/** When this member asks for support if no owner is heard before. */
+/** When this member starts an election, unless it hears from an owner first. */
 function standsFrom(replica: Replica, host: Host): Instant {
   const { given, standing, partition, configuration, fence: fenced } = replica;
   const { now, leaseMs, startedAt, self } = host;
@@ -93,7 +93,7 @@ function standsFrom(replica: Replica, host: Host): Instant {
   return after(quiet, (turn + chance) * STAGGER_SHARE * leaseMs);
 }
 
-/** To be called when time has passed. */
+/** Handles election timeouts. Call it periodically. */
 export function look(replica: Replica, host: Host): void {
   if (isServing(replica)) {
     restoreList(replica, host);
@@ -110,8 +110,8 @@ export function look(replica: Replica, host: Host): void {
 }
 
 /**
- * An owner cannot open with the members that it wanted, since one of them has died meanwhile. Only the owner can know
- * that nobody has opened under that list, so only it may go back to the one before.
+ * Reverts to the previous member list if the owner cannot open with the new list, as when a member has died. Only the
+ * owner may revert, since only it knows that nobody has opened under the new list.
  */
 function restoreList(replica: Replica, host: Host): void {
   const { configuration, role } = replica;
@@ -142,7 +142,7 @@ export function keepList(replica: Replica, host: Host, then: (host: Host) => voi
   });
 }
 
-/** An owner that too few members answer must not keep them from electing another one (R11). */
+/** Steps down if too few members answer, so that this owner does not keep them from electing another (R11). */
 function listenToOthers(replica: Replica, host: Host): void {
   const { peers, needed } = replica;
   const { now, busy, self, leaseMs } = host;
@@ -156,7 +156,7 @@ function listenToOthers(replica: Replica, host: Host): void {
   if (heard < needed && !isFenced(replica)) fence(replica, nextEpoch(replica), host, noop);
 }
 
-/** Asks whether the others would support this member. Nothing changes if they would not (R4). */
+/** Starts a pre-vote, which changes nothing if it fails (R4). */
 function tryOut(replica: Replica, host: Host): void {
   const members = ownerFirst(replacedBy(replica) ?? replica.configuration, host.self.slave);
   const proposal = { members, voters: members, released: NOBODY, grow: undefined };
@@ -266,7 +266,7 @@ function answer(
   host.out.support(to, { partition, epoch: number, isTrial, isGiven, highest: boundTo(replica), stamp });
 }
 
-/** A member that is fenced at a newer epoch says so. Otherwise nobody would know why it takes nothing (R12). */
+/** Tells the sender that this member is fenced at a newer epoch, which explains why it accepts no entries (R12). */
 export function refuse(replica: Replica, to: SlaveId, number: Epoch, host: Host): void {
   answer(replica, to, { epoch: number, isTrial: false, isGiven: false }, host);
 }
@@ -297,7 +297,7 @@ function onAnswer(replica: Replica, { voters }: Candidacy, { from, item }: Answe
   } else if (item.isTrial && item.highest >= item.epoch) tryOut(replica, host);
 }
 
-/** An owner is elected anew, with these members. */
+/** Starts the current owner's re-election, with these members. */
 export function renew(replica: Replica, members: readonly Member[], host: Host, grow?: Grow): void {
   const { epoch: released, members: voters } = replica.configuration;
   stand(replica, { members, voters, released, grow }, host);

@@ -5,10 +5,10 @@
  *     remove    elected anew, with the shorter list
  *     hand over hold writes back ─► the heir has everything ─► close for good ─► "take over" ─► the heir is elected
  *
- * The coordination server requests these changes, one at a time, and the owner carries them out (`MembersRequest`). Two lists
- * that follow each other differ in one member, so any majority of one has a member in common with any majority of the
- * other. That holds only from list to list. Therefore an owner changes nothing before it is open: then a majority holds
- * an entry of its epoch, and with that no older list can elect anybody any more (R13).
+ * The coordination server requests these changes, one at a time, and the owner carries them out (`MembersRequest`).
+ * Consecutive member lists differ in one member, so their majorities overlap; lists further apart may not. Therefore an
+ * owner changes nothing before it is open: by then a majority holds an entry of its epoch, so no older list can elect
+ * an owner (R13).
  */
 import { epoch, type Epoch, type SlaveId } from '../../../common/ids.ts';
 import type { Newcomer, MembersRequest } from '../../../common/message/control.ts';
@@ -68,7 +68,10 @@ function copyTo(
   }
 }
 
-/** The learner has everything. The member that it replaces is removed first: it is dead, and counts as one (R16). */
+/**
+ * Makes a caught-up learner a member. A dead member that it replaces is removed first, since it raises the quorum
+ * (R16).
+ */
 export function admit(replica: Replica, grow: Grow, host: Host): void {
   const { members } = replica.configuration;
   const { instead, learner } = grow;
@@ -98,7 +101,7 @@ function canGoOn({ peers }: Replica, members: readonly Member[], { self, now }: 
   return members.filter(isHere).length >= majorityOf(members.length);
 }
 
-/** Hands the partition over as soon as the heir has everything, or goes on if that takes too long. */
+/** Hands the partition over once the target has the whole log, or cancels the transfer after a timeout. */
 export function transferLeadership(replica: Replica, host: Host): void {
   const { role, peers, log, committed, waiting, partition, configuration } = replica;
   if (role.kind !== 'owner' || role.heir === undefined || role.phase !== 'open') return;

@@ -1,10 +1,10 @@
-/** What a member knows of elections, where the members elect their owner (`elections.ts`). */
+/** A member's election state, with `raft` (`elections.ts`). */
 import { epoch, type Epoch, type SlaveId } from '../../../common/ids.ts';
 import { type Instant, NEVER } from '../../../common/time.ts';
 import type { Member } from '../../../common/view.ts';
 import type { Grow } from '../role.ts';
 
-/** A member asks the others to make it the owner. */
+/** A member's campaign to become the owner. */
 export interface Candidacy {
   readonly epoch: Epoch;
   /** A pre-vote: the candidate only asks whether it would be supported (R4). */
@@ -13,9 +13,9 @@ export interface Candidacy {
   readonly members: readonly Member[];
   /** The members whose majority decides. */
   readonly voters: readonly Member[];
-  /** The epoch whose owner has closed for good, so that leases to it bind nobody (R10); 0: none. */
+  /** The epoch whose owner has stepped down for good, which voids the leases granted to it (R10), or 0. */
   readonly released: Epoch;
-  /** An owner that changes the members goes on copying to this learner. */
+  /** The copy to a learner that continues if the owner wins this election for a membership change. */
   readonly grow: Grow | undefined;
   /** The voters that have said yes. */
   readonly supporters: Set<SlaveId>;
@@ -38,9 +38,9 @@ export interface Standing {
   replaced: Replaced | undefined;
   /** The candidate that this member last voted for. It has one vote per epoch. */
   supported: { readonly epoch: Epoch; readonly slave: SlaveId } | undefined;
-  /** No epoch above this one is known here. */
+  /** The highest epoch that this member knows of. */
   highest: Epoch;
-  /** This member does not stand before this time, so that another can be elected or make itself heard. */
+  /** This member starts no election before this time, so that another can win or announce itself as the owner. */
   quietUntil: Instant;
 }
 

@@ -1,11 +1,11 @@
 /**
- * How much of the log is on its way to each follower.
+ * Flow control for `raft`: limits how much of the log is in flight to each follower.
  *
  *     entry ─► little is on its way ─► sent at once
  *              └─ much is ─► it waits in the log ─► the follower acknowledges more ─► sent
  *
- * With the other protocols clients wait when a follower falls behind. Here they do not, so the buffers of a follower's socket
- * would take everything that is written while the follower stands still (R18).
+ * The other protocols make clients wait when a follower falls behind. `raft` does not, so without a limit, a stalled
+ * follower's socket buffers would grow with every write (R18).
  */
 import { probe } from '../owner.ts';
 import type { Progress } from '../progress.ts';
@@ -18,7 +18,7 @@ export function stream(replica: Replica, progress: Progress, host: Host): void {
   if (progress.state !== 'streaming') return;
   while (progress.sent < log.end.seq && flow.sentBytes - flow.arrivedBytes < host.limits.streamBytes) {
     const entry = log.entryAt(progress.sent + 1);
-    // The log no longer reaches back that far. The follower says what it has, and is sent the rest or everything.
+    // The entry has been trimmed. Probe the follower's position, which leads to a partial or full resync.
     if (entry === undefined) return probe(replica, progress, host);
     host.out.append(member.slave, host.now, { partition, epoch: configuration.epoch, committed, entry });
     progress.sent = entry.seq;

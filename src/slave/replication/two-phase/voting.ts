@@ -24,7 +24,7 @@ import type { Ballot, Owner } from '../role.ts';
 
 const REMIND_EVERY_MS = 50;
 
-/** What this slave says to writes. */
+/** This slave's vote on writes. */
 const ownVote = ({ isVetoing, isLowOnSpace }: Host): Vote =>
   isVetoing ? 'veto' : isLowOnSpace ? 'no-space' : 'yes';
 
@@ -54,7 +54,7 @@ function ballotOf({ role, configuration }: Replica): Ballot | undefined {
 export function remindVoters(replica: Replica, host: Host): void {
   if (!voting.isUnderWay(replica)) return;
   const ballot = ballotOf(replica);
-  // The members have changed. The writes that wait are looked at again, and that begins the next vote.
+  // The members have changed. Retry the waiting writes, which starts a new vote.
   if (ballot === undefined) return void host.released.add(replica);
   if (host.now < after(ballot.remindedAt, REMIND_EVERY_MS)) return;
   ballot.remindedAt = host.now;

@@ -1,7 +1,8 @@
 /**
  * What a slave answers an archiver (`common/message/archive.ts`): committed entries, and records for a base backup.
  *
- * No answer waits for anything, and the archiver holds nothing back. It is no member, and may be gone at any time (A6).
+ * Answers never wait, and the slave never waits for the archiver, which is not a member and may vanish at any time
+ * (A6).
  */
 import { lossEpochOf } from '../../../common/view.ts';
 import { epoch } from '../../../common/ids.ts';
@@ -113,11 +114,11 @@ export class ArchiveReads {
         head: headOf(replica, at),
       };
     });
-    // After a sleep, leases may have run out that hold by the clock (P5).
+    // After a system suspend, leases may have expired although the local clock shows them as valid (P5).
     return { entries, log: this.#host.isAwake() ? log : log.map(({ head: _, ...rest }) => rest) };
   }
 
-  /** Only an open owner is sure to hold no record of a later position than its own (A4). */
+  /** Reads part of a base backup. Only at an open owner is no record newer than the table's log position (A4). */
   #part({ from, after }: NonNullable<Question['part']>, at: Timed): ArchiveRead {
     const { replicas, host } = this.#host.state;
     const replica = replicas[from.partition];

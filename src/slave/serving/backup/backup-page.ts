@@ -1,6 +1,7 @@
 /**
- * A page for a backup. The first page of a partition also has the catalog of search, if that is not empty, so that definitions and
- * documents are of one instant (protocol, Q3). A client from before search refuses such a page, and so makes no backup without them.
+ * Builds a page of a backup. A partition's first page includes the search catalog, if any, so that index definitions
+ * and documents are from the same instant (protocol, Q3). An older client without search rejects such a page, instead
+ * of making a backup that lacks the indexes.
  */
 import { isList, type Reply } from '../../../common/reply.ts';
 import { storedPageOf, type StoredPart, type StoredPlace } from '../scan.ts';

@@ -1,7 +1,8 @@
 /**
- * Counts the changes of the whole cluster's data, for the `save` lines of one machine.
+ * Counts changes to the whole cluster's data, for one server's `save` rules.
  *
- * A replica of every partition sees all writes at once. Any other machine goes by what the slaves report every few seconds.
+ * A slave that holds every partition sees all writes itself. Any other relies on the counts that slaves report every
+ * few seconds.
  *
  * Invariant: the count grows after every change, and never falls. It may also grow without one.
  */
@@ -14,7 +15,7 @@ export class ChangeCount {
   #count = 0;
   #last = { applied: 0, reported: 0, epoch: 0, libraries: noLibraries };
 
-  /** `info`: what the coordination server says of the cluster. */
+  /** The current count. `info` is the coordination server's INFO about the cluster. */
   of({ host, view, config }: State, info: readonly InfoSection[] = []): number {
     const last = this.#last;
     const field = info.flatMap(([, fields]) => fields).find(([name]) => name === 'piazza_records_applied');
@@ -29,7 +30,7 @@ export class ChangeCount {
     // Use the absolute difference, because the reported sum falls when a slave dies.
     const reported = Math.ceil(Math.abs(now.reported - last.reported) / replicas);
     this.#count += now.applied - last.applied + (hasAll ? 0 : reported);
-    // A replica that was away gets a full sync instead of the writes, and then there is a new view.
+    // A new epoch counts as a change, since a returning replica may get a full sync instead of the writes.
     this.#count +=
       Number(now.epoch !== last.epoch) +
       Number(now.libraries !== last.libraries && !isSame(now.libraries.texts, last.libraries.texts));

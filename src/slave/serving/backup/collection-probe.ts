@@ -25,10 +25,7 @@ import { decodeRecord } from '../../tables/record.ts';
 /** The number of leaves assumed below a branch that is not in memory. */
 const GUESSED_LEAVES = 32;
 
-/**
- * In multiples of the bytes that the reader takes: the most page bytes that it can need, and the page bytes to
- * prefetch.
- */
+/** Multiples of `NextEntries.bytes`: how many bytes of pages the reader can need at most, and how many to prefetch. */
 const NEEDED_TIMES = 1.5;
 const ASKED_TIMES = 3;
 

@@ -2,11 +2,11 @@
  * A pause: this slave holds back all new writes for a moment, so that a backup can see all slaves at one instant.
  *
  *     begun ─► everything in the logs is committed ─► and in the tables' store ─► held ─► ended by the backup
- *       └─────────── broken: its time is over, a partition has changed hands, or the machine has slept ◄──┘
+ *       └─────────── broken: its time is over, a partition has changed hands, or the host has slept ◄─────┘
  *
- * The rule (W8): a backup takes its snapshots only after *all* slaves have said that they are held, and a slave opens its
- * snapshot only in a pause that was never broken. So there is an instant at which all were held, and each snapshot is what its
- * partitions had then. Of two writes of which one followed the other's answer, no such picture has the later one alone.
+ * The rule (W8): a backup takes its snapshots only after *all* slaves have reported that they are held, and a slave
+ * opens its snapshot only in an unbroken pause. So there is an instant at which all slaves were held, and each snapshot
+ * shows that instant. A backup that contains a write also contains every write acknowledged before that write was sent.
  *
  * A write that was answered by another owner would be missing. So this slave must have the leases when the snapshot is opened:
  * until then, nobody else has answered (P4).
@@ -52,7 +52,7 @@ function end(state: State, name: string): void {
   for (const replica of state.parked.keys()) state.host.released.add(replica);
 }
 
-/** To be called in each step. */
+/** Ends broken pauses, and reports pauses that are now held. Call it in each step. */
 export function tendPauses(state: State): void {
   for (const [name, pause] of state.pauses) {
     const why = whyBroken(pause, state.host);
@@ -83,7 +83,9 @@ function whyBroken(
   return lost && `may not own partition ${lost.replica.partition} any more`;
 }
 
-/** Whether everything is stored. If not, it is checkpointed when all is committed, because then one transaction is enough. */
+/**
+ * Whether all writes are checkpointed and the leases hold. Checkpoints only once all are committed, so one suffices.
+ */
 function isSettled({ host }: State, { parts }: Pause): boolean {
   if (parts.some(({ replica: { committed, log } }) => committed < log.end.seq)) return false;
   const lacking = parts.filter((part) => !isStored(part));

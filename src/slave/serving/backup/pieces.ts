@@ -1,4 +1,4 @@
-/** The long answers to archivers. They leave in pieces, since a gateway waits only seconds for one reply. */
+/** Sends long replies to archivers in pieces, since a gateway waits only seconds for one reply. */
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { after, type Instant } from '../../../common/time.ts';
 
@@ -22,7 +22,7 @@ interface Kept {
 export class Pieces {
   readonly #kept = new Map<string, Kept>();
 
-  /** Returns `[all bytes, name, the first piece]`. */
+  /** Returns `[total length, name, first piece]`. */
   begin(name: string, buffers: readonly Buffer[], now: Instant): readonly Reply[] {
     const bytes = buffers.reduce((sum, { length }) => sum + length, 0);
     if (bytes > PIECE_BYTES) this.#kept.set(name, { buffers, bytes, readAt: now });

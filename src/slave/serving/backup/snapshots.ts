@@ -22,11 +22,12 @@
  * that of HOLD waits for the disk: the reader is told to ask again (WAIT). It opens a new snapshot for what is GONE: partitions
  * that this slave does not own, or everything once the snapshot has ended.
  *
- * What was acknowledged before OPEN came is in the snapshot. When the owner is confirmed, it is in its log. Then the snapshot
- * waits until the table is checkpointed up to the end of that log. Whoever owns the partition later, that remains true, as long as
- * the table is not wiped.
+ * The snapshot contains every write acknowledged before OPEN arrived: once ownership is confirmed, those writes are in
+ * this slave's log, and the snapshot waits until the table is checkpointed to the end of that log. A later change of
+ * owner does not affect this, unless the table is wiped.
  *
- * A snapshot takes space for what changes ahead of its reader, so there are few of them, and each ends when its reader is silent or the disk is nearly full.
+ * A snapshot uses disk space for records that change before they are read. So only a few may be open, and each ends
+ * when its reader goes silent or the disk is nearly full.
  */
 import { countOf } from '../../../redis/commands/parse/count.ts';
 import { textOf, wrongArity } from '../../../redis/commands/errors.ts';
@@ -85,11 +86,11 @@ export interface SnapshotHost {
   now(): Instant;
   wall(): Stamp;
   isAwake(): boolean;
-  /** Hands a request to the machine. */
+  /** Hands a request to the state machine. */
   submit(request: SnapshotRequest): void;
-  /** Makes the machine renew its leases. */
+  /** Makes the state machine renew its leases. */
   tellUse(now: Instant): void;
-  /** Runs `then` when others have confirmed the partitions of which this slave is not sure. `since`: when it was asked. */
+  /** Runs `then` once ownership of partitions with expired leases is confirmed. `since` is when that was requested. */
   whenSure(then: (since: Instant) => void): void;
   /** How many commands have come since the start. */
   commandCount(): number;
@@ -122,7 +123,7 @@ interface Snapshot {
   parts: Map<Partition, Part> | undefined;
   /** Undefined until everything is checkpointed. */
   stored: StoredSnapshot | undefined;
-  /** The answer to HOLD, while it is owed. */
+  /** The deferred reply to a pending HOLD. */
   held: ReturnType<Link['defer']> | undefined;
   /** Why the snapshot's pause was broken, if it was. */
   why: string | undefined;
@@ -138,7 +139,7 @@ export class Snapshots {
   readonly #open = new Map<string, Snapshot>();
   #count = 0;
   readonly #rests = new Rests();
-  /** How many commands were for a snapshot. */
+  /** The number of `PIAZZA SNAPSHOT` commands received. */
   #taken = 0;
 
   constructor(host: SnapshotHost) {
@@ -179,7 +180,7 @@ export class Snapshots {
     for (const { name, link: its } of this.#open.values()) if (its === link) this.#end(name);
   }
 
-  /** Ends what has lasted too long. To be called from time to time. */
+  /** Ends old or idle snapshots, and all snapshots if disk space is low. Call it periodically. */
   review(): void {
     if (this.#open.size === 0) return;
     const now = this.#host.now();
@@ -254,7 +255,7 @@ export class Snapshots {
     return isHeld ? TAKEN : this.#no(snapshot.why ?? TOO_SHORT);
   }
 
-  /** A backup has one snapshot here. If OPEN comes again, because its answer was lost, the first one ends. */
+  /** Handles OPEN. A backup has one snapshot per slave, so an OPEN repeated after a lost reply replaces the first. */
   #begin(link: object, first: Partition, backup: string, others: readonly Buffer[]): Reply {
     const { state } = this.#host;
     if (!BACKUP.test(backup)) return badBackup;
@@ -321,7 +322,7 @@ export class Snapshots {
         time,
       });
     }
-    // After a sleep, leases may have run out that hold by the clock (P5).
+    // After a system suspend, leases may have expired although the local clock shows them as valid (P5).
     return this.#host.isAwake() ? parts : new Map<Partition, Part>();
   }
 

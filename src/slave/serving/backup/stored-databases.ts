@@ -1,4 +1,4 @@
-/** Which databases of a partition have keys in a snapshot, and where they were stored at its moment. */
+/** Finds a partition's non-empty databases in a snapshot, and the numbers under which the snapshot stores them. */
 import { DATABASE_MAP_KEY, DatabaseMap } from '../../../redis/keyspace/database-map.ts';
 import { commandsIn } from '../../../redis/search/catalog.ts';
 import { INDEXES } from '../../../common/ids.ts';

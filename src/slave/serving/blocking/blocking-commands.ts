@@ -1,7 +1,8 @@
 /**
- * Hands blocking commands to the machine, and tells their clients or gateways what becomes of them (`serving.ts`).
+ * Submits blocking commands to the state machine (`serving.ts`), and reports their outcomes to clients or gateways.
  *
- * A blocking command has two answers. The first is that of any write, and says that it waits. The second is its outcome.
+ * A command that blocks has two answers. The first comes like the answer to any write, and says that the command is now
+ * blocked. The second is the outcome.
  *
  * Invariants
  *   1. A waiter whose first answer is an error has taken nothing, and does not wait.
@@ -19,16 +20,16 @@ import type { DataCommands, DataHost } from '../data-commands.ts';
 import { noteReady } from '../write-batch.ts';
 import type { GatewayLink, Waiter } from './waiters.ts';
 
-/** Who hears what becomes of a waiter. */
+/** The source of a blocking command, with callbacks for the outcome. */
 export interface Caller {
   readonly gateway?: GatewayLink;
   readonly id?: number;
   readonly since: number;
-  /** It was served; for a gateway the reply is OK if `waiter.delivery` may be sent. */
+  /** Called when the waiter was served. For a gateway, `reply` is OK if `waiter.delivery` may be sent. */
   served(waiter: Waiter, reply: Reply): void;
-  /** It has taken nothing, and waits no longer. */
+  /** Called when the waiter was removed without having consumed anything. */
   dropped(waiter: Waiter): void;
-  /** Nothing more is heard of it. */
+  /** Called when the waiter ends for any reason, before `served` or `dropped`. */
   ended?(waiter: Waiter): void;
 }
 
@@ -44,7 +45,7 @@ export class BlockingCommands {
   readonly #host: DataHost;
   readonly #data: DataCommands;
   readonly #clock: Pick<Clock, 'after'>;
-  /** By the ticket of their outcome. */
+  /** The unfinished waiters, by `Waiter.ticket`. */
   readonly #known = new Map<number, Known>();
 
   constructor(host: DataHost, data: DataCommands, clock: Pick<Clock, 'after'>) {
@@ -53,7 +54,10 @@ export class BlockingCommands {
     this.#clock = clock;
   }
 
-  /** For a client of this process. Its first answer goes to its connection. Returns what withdraws it. */
+  /**
+   * Submits a blocking command for a client of this process. The first answer goes to the client's connection. Returns
+   * a function that withdraws the command.
+   */
   wait(client: Client, command: Command, wait: Wait, when = (send: () => void): void => send()): () => void {
     const waiter = this.waiterOf(client, command, {
       since: wait.since,
@@ -94,20 +98,20 @@ export class BlockingCommands {
     });
   }
 
-  /** It takes nothing from now on. If it has been served, that is still its outcome. */
+  /** Stops the waiter from consuming anything. If it has already been served, that outcome is still reported. */
   withdraw(waiter: Waiter): void {
     waiter.isWithdrawn = true;
     if (waiter.blocked !== undefined) this.#drop(waiter);
   }
 
-  /** The same, but its caller knows of it. */
+  /** Like `withdraw`, but without calling `Caller.dropped`. */
   forget(waiter: Waiter): void {
     waiter.isWithdrawn = true;
     waiter.blocked?.among.remove(waiter);
     if (!waiter.isServed) this.#end(waiter);
   }
 
-  /** Makes the machine look at what has changed for its waiters. */
+  /** Triggers a step, so that the state machine handles ready keys and finished probes. */
   wakeMachine(): void {
     this.#host.feedSoon(() => ({ kind: 'requests', requests: [] }));
   }
@@ -115,13 +119,13 @@ export class BlockingCommands {
   #onFirstAnswer(waiter: Waiter, reply: Reply, args: readonly Buffer[]): Reply {
     const known = this.#known.get(waiter.ticket);
     if (known !== undefined) known.isAnswered = true;
-    // Its outcome follows, or has just been told. A refusal would make its server send it again.
+    // A served waiter's outcome is reported separately. A refusal here would make its server resend the command.
     if (waiter.isServed) return waiter.since;
     if (known !== undefined && waiter.blocked !== undefined && !(reply instanceof Failure)) {
       this.#retryLater(known, waiter.rule.retryMs?.(args));
       return reply;
     }
-    // A gateway that sends it again may be told from the dedup table that it waits.
+    // Notify the gateway of the drop: if it resends the command, the dedup table may still answer "blocked".
     if (waiter.gateway !== undefined) this.withdraw(waiter);
     this.forget(waiter);
     return waiter.gateway === undefined && typeof reply === 'number' ? NO_LIST : reply;
@@ -135,7 +139,7 @@ export class BlockingCommands {
   #drop(waiter: Waiter): void {
     waiter.blocked?.among.remove(waiter);
     const known = this.#end(waiter);
-    // Otherwise the first answer says so.
+    // A local client that has no first answer yet learns of the drop from that answer.
     if (known?.isAnswered === true || waiter.gateway !== undefined) known?.caller.dropped(waiter);
   }
 
@@ -148,7 +152,7 @@ export class BlockingCommands {
     return known;
   }
 
-  /** For a command whose keys time alone can make ready. */
+  /** Retries a blocked command every `ms`, for commands that can become ready just because time passes. */
   #retryLater(known: Known, ms: number | undefined): void {
     if (ms === undefined) return;
     known.stopRetries = this.#clock.after(ms, () => {

@@ -18,13 +18,13 @@ import { dedupTableOf } from '../write-batch.ts';
 import type { BlockingCommands, Caller } from './blocking-commands.ts';
 import type { Delivery, GatewayLink, Waiter } from './waiters.ts';
 
-/** Writes that would serve a gateway's clients wait so long for its answer to a probe. Then its waiters are dropped. */
+/** How long writes that would wake a gateway's clients wait for its reply to a probe. Then its waiters are dropped. */
 export const PROBE_MS_MAX = 250;
 
 const notBlocking = new Failure('ERR this is no blocking command of a gateway');
 
 export interface Notified extends Answering {
-  /** Sends a gateway bytes that count as no answer, ahead of the answers that are still to come. */
+  /** Sends the gateway an out-of-band notice, ahead of any pending replies. */
   notify(bytes: Buffer): void;
 }
 
@@ -32,14 +32,14 @@ type SlaveClient = Client<Notified>;
 
 interface Link extends GatewayLink {
   readonly client: SlaveClient;
-  /** By their ids. */
+  /** The gateway's waiters, by id. */
   readonly waiters: Map<number, Waiter>;
-  /** The partitions of which it was told `dropped`, and for which it has not sent UNBLOCKALL yet. */
+  /** The partitions for which the gateway was sent a `dropped` notice, and has not sent UNBLOCKALL yet. */
   readonly told: Set<Partition>;
   stopProbe: () => void;
 }
 
-/** A command's partition, and the number behind it. */
+/** The parsed arguments `partition number`, and the link on which they arrived. */
 interface Place {
   readonly link: Link;
   readonly partition: Partition;
@@ -70,7 +70,7 @@ export class GatewayWaiters {
     const checked = checkCommand(words);
     if (checked instanceof Failure || checked.spec.blocks === undefined)
       return client.connection.reply(notBlocking);
-    // The bytes of a request are gone after this turn.
+    // Copy the arguments, since a request's buffer is valid only during this turn.
     const command = { spec: checked.spec, args: words.map((word) => Buffer.from(word)) };
     const waiter = this.#blocking.waiterOf(client, command, this.#callerOf(link, id, since));
     link.waiters.set(id, waiter);
@@ -98,7 +98,7 @@ export class GatewayWaiters {
     return OK;
   }
 
-  /** `PIAZZA DELIVERED partition`. As a write, it is answered behind the deliveries that it counts. */
+  /** `PIAZZA DELIVERED partition`. Runs as a write, so that its reply follows the deliveries that it counts. */
   delivered(client: SlaveClient, [index]: readonly Buffer[]): void {
     const partition = this.#partitionIn(index);
     const link = this.#linkOf(client);
@@ -120,7 +120,7 @@ export class GatewayWaiters {
       cached = this.#dedupTableOf(partition)?.cachedAfter(sender, heard) ?? [];
       return [done, Number(heard + cached.length >= done)];
     };
-    // Only with the reply are they known to be committed.
+    // Resend the cached deliveries only with the reply, when they are known to be committed.
     const finish = (reply: Reply): Reply => {
       if (!(reply instanceof Failure))
         for (const one of cached) tell(link, { kind: 'served', partition, ...one });
@@ -129,7 +129,7 @@ export class GatewayWaiters {
     this.#data.write(client, partitionWrite(this.#host.state, partition, write), finish);
   }
 
-  /** The gateway may still have waiters on a link that it has lost, and whose end this slave has not seen yet. */
+  /** Removes a gateway's waiters, including those on an old link that this slave has not yet seen close. */
   #unblockAll(link: Link, partition: Partition): void {
     const replica = this.#host.state.replicas[partition];
     link.told.delete(partition);
@@ -147,7 +147,7 @@ export class GatewayWaiters {
     return OK;
   }
 
-  /** To be called when commands of this client have come. */
+  /** Records that a gateway is alive. Call it whenever commands arrive from a client. */
   heard(client: SlaveClient): void {
     const link = client.isServer ? this.#links.get(client) : undefined;
     if (link === undefined) return;
@@ -168,7 +168,7 @@ export class GatewayWaiters {
     if (!link.isProbed) return;
     tell(link, { kind: 'probe', partition });
     link.stopProbe();
-    // If this slave has stalled itself, the answer may lie unread.
+    // Read pending input first: if this slave has stalled, the probe's reply may still be in the socket.
     const giveUp = (): void => this.#host.atTurnEnd(() => this.#onSilent(link));
     link.stopProbe = this.#clock.after(PROBE_MS_MAX, giveUp);
   }
@@ -193,7 +193,7 @@ export class GatewayWaiters {
     tell(link, { kind: 'dropped', partition });
   }
 
-  /** Undefined if it is no gateway's. */
+  /** The client's link, created on first use. Undefined if the client is not a gateway. */
   #linkOf(client: SlaveClient): Link | undefined {
     const sender = client.order?.sender;
     return this.#links.get(client) ?? (sender && this.#open(client, sender));

@@ -1,12 +1,12 @@
 /**
- * Serves blocked clients at the owner, right behind the write that has made it possible (protocol, W9 and W13 to W15).
+ * Serves blocked clients at the owner, directly after the write that wakes them (protocol, W9 and W13 to W15).
  *
  *     RPUSH k x ─► k is ready ─► its first waiter's command runs again ─► one entry of the log has both ─► committed ─► answers
  *
  * The reply to a gateway's client is a *delivery*. It is cached like a destructive read, so that it outlasts this owner.
  *
- * Invariant: a write that wakes somebody is evaluated only when every gateway with waiters has lately been heard. Otherwise a
- * machine that has died without a sound would go on taking elements.
+ * Invariant: a write that wakes a waiter is evaluated only if every gateway with waiters has recently sent something.
+ * Otherwise the clients of a gateway that died silently would keep consuming elements.
  */
 import { refusalIn } from '../../../common/fault.ts';
 import type { Key } from '../../../common/ids.ts';
@@ -27,22 +27,22 @@ import { duringMove, evaluate } from '../evaluation.ts';
 import { dedupTableOf, type PendingEntry, type WriteBatch } from '../write-batch.ts';
 import { type BlockedCommand, type GatewayLink, type Queue, type Waiter, Waiters } from './waiters.ts';
 
-/** A gateway that was heard within this time before a write counts as alive. So a busy one is never waited for. */
+/** A gateway that sent a command within this time before a write counts as alive, so busy gateways delay no writes. */
 const HEARD_MS_MAX = 10;
 
 /**
- * What one batch copies for the blocked readers of gateways. One XADD can wake thousands, and nothing else bounds their replies. The
- * others are dropped, and read for themselves.
+ * The maximum reply bytes per batch for gateways' blocked readers. One XADD can wake thousands, and nothing else bounds
+ * their replies. Readers beyond the limit are dropped, and their gateways resend the commands.
  */
 const READ_BYTES_MAX = 64 << 20;
 
 export const isNothing = (reply: Reply): boolean => reply === undefined || reply === NO_LIST;
 
-/** Whether a client that was blocked has left while its command came again. A first attempt still gets what is there. */
+/** Whether a blocked client gave up while its command was being resent. A first attempt runs even if withdrawn. */
 export const hasLeft = (waiter: Waiter | undefined): boolean =>
   waiter?.isWithdrawn === true && waiter.since > 0;
 
-/** A blocking command has found nothing. Its reply is the time since which it waits; nil if it does not. */
+/** Blocks a command that found nothing. Returns the time at which it first blocked, or nil if it may not block. */
 export function block(
   { replica: { role }, readView }: PendingEntry,
   waiter: Waiter,
@@ -56,13 +56,13 @@ export function block(
 
 const isHeard = ({ heardAt }: GatewayLink, at: Instant): boolean => heardAt >= after(at, -HEARD_MS_MAX);
 
-/** Whether all gateways with waiters were alive at about this time. Those that are not known to be are probed. */
+/** Whether all gateways with waiters were alive at about time `at`. Probes any that have been silent. */
 export function areGatewaysHeard(state: State, replica: Replica, at: Instant): boolean {
   const { now, out } = state.host;
   let areHeard = true;
   for (const gateway of waitersOf(replica)?.gateways ?? []) {
     areHeard &&= isHeard(gateway, at);
-    // Probing early spares a steady stream of writes the wait.
+    // Probe at half the limit, so that a steady stream of writes need not wait for probes.
     if (gateway.isProbed || gateway.heardAt >= after(now, -HEARD_MS_MAX / 2)) continue;
     gateway.isProbed = true;
     out.answer(gateway.ticket, replica.partition);
@@ -71,7 +71,7 @@ export function areGatewaysHeard(state: State, replica: Replica, at: Instant): b
   return areHeard;
 }
 
-/** Lets the requests go on that have waited for probes. */
+/** Releases the parked requests of partitions whose probes have finished. */
 export function endProbing({ probing, host }: State): void {
   for (const [replica, at] of probing) {
     const gateways = [...(waitersOf(replica)?.gateways ?? [])];
@@ -100,7 +100,7 @@ interface Serving {
   readonly pendingEntry: PendingEntry;
 }
 
-/** Returns false if it must go on in a later batch. */
+/** Serves a queue's waiters in order. Returns false if the batch filled up first. */
 function serveQueue(serving: Serving, key: Key, queue: Queue): boolean {
   const { state, batch, pendingEntry } = serving;
   for (const waiter of queue.inOrder()) {
@@ -164,8 +164,8 @@ interface Found {
 }
 
 /**
- * Adds what the waiter's command has done to the entry. For a gateway the answer is OK, and the reply is in `waiter.delivery`.
- * Undefined if nothing was done, since its reply could not be cached now.
+ * Adds the effects of the waiter's command to the pending log entry. For a gateway the answer is OK, and the client's
+ * reply is in `waiter.delivery`. Returns undefined, and does nothing, if the reply cannot be cached now.
  */
 function deliver(
   { batch, pendingEntry }: Serving,
@@ -193,7 +193,7 @@ function deliver(
   return { reply: OK, isLogged };
 }
 
-/** Counts the reply if its command has only read. */
+/** Charges a read-only command's reply to `READ_BYTES_MAX`. Returns false if that budget is already used up. */
 function fitsRead(batch: WriteBatch, { effects }: WriteSet, reply: Reply): boolean {
   if (effects.length > 0) return true;
   if (batch.deliveredReadBytes >= READ_BYTES_MAX) return false;
@@ -201,7 +201,7 @@ function fitsRead(batch: WriteBatch, { effects }: WriteSet, reply: Reply): boole
   return true;
 }
 
-/** The waiter's server will block it again. */
+/** Removes a waiter without serving it. The client's server then resends the command. */
 function drop({ host }: State, waiter: Waiter): true {
   waiter.blocked?.among.remove(waiter);
   host.out.answer(waiter.ticket, TRYAGAIN);

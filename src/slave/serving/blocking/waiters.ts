@@ -1,7 +1,9 @@
 /**
- * The clients that are blocked at the owner of a partition, of all machines, in the order in which they blocked (protocol, W9).
+ * The clients that are blocked at a partition's owner, from all servers, in the order in which they blocked (protocol,
+ * W9).
  *
- * They are in memory only, and a fence drops them. Their servers then block them again, with the time since which they wait.
+ * Waiters exist only in memory, and a fence drops them. Their servers then resend the commands with the original
+ * blocking times, which preserves the order.
  */
 import type { Mark } from '../../../common/mark.ts';
 import { isHidden, type Key, keyIn, type Partition, type Slot } from '../../../common/ids.ts';
@@ -20,23 +22,25 @@ import type { Once } from '../../log/dedup-table.ts';
 /** The link of a gateway that has blocked clients. */
 export interface GatewayLink {
   readonly sender: Pick<Once, 'writer' | 'start'>;
-  /** An answer under this ticket has the gateway probed. */
+  /** The state machine answers this ticket to have a probe sent to the gateway. */
   readonly ticket: number;
-  /** When its last command came. */
+  /** When the gateway's last command arrived. */
   heardAt: Instant;
-  /** It was asked whether it is still there, and has not answered yet. */
+  /** Whether a liveness probe is unanswered. */
   isProbed: boolean;
 }
 
-/** What a blocked client of a gateway has been served with. */
+/** The reply for a gateway's blocked client. */
 export interface Delivery {
-  /** Its place in the gateway's deliveries, which are cached; 0: it has taken nothing, and is not cached. */
+  /**
+   * The sequence number among the gateway's cached deliveries, or 0 if the reply consumed nothing and is not cached.
+   */
   readonly number: number;
   /** The id of the waiter and its reply, in RESP. */
   readonly bytes: Buffer;
 }
 
-/** What runs again when a waiter's key is ready. */
+/** The command that runs again when a waiter's key is ready. */
 export interface BlockedCommand {
   readonly partition: Partition;
   readonly slot: Slot;
@@ -49,23 +53,23 @@ export interface BlockedCommand {
 }
 
 export interface Waiter {
-  /** Its outcome is answered under this ticket. */
+  /** The ticket under which the state machine reports the outcome. */
   readonly ticket: number;
   /** Undefined for a client of this process. */
   readonly gateway: GatewayLink | undefined;
-  /** What its gateway calls it. */
+  /** The id that the gateway gave this waiter. */
   readonly id: number;
   readonly protocol: Protocol;
   readonly rule: BlockingRule;
   /** Waiters of one group compete for the same elements of a key. */
   readonly group: string;
-  /** Those on which it blocks, each once. */
+  /** The keys that the command blocks on, without duplicates. */
   readonly keys: readonly Key[];
-  /** By the partition's clock; 0: it has not blocked yet. */
+  /** When the command first blocked, by the partition's clock, or 0 if it has not blocked yet. */
   since: number;
-  /** Set while it is blocked. */
+  /** Set while the waiter is blocked. */
   blocked: { readonly among: Waiters; readonly command: BlockedCommand } | undefined;
-  /** Its client waits no longer, so it must not block. */
+  /** Whether the client has stopped waiting, so that the command must not block. */
   isWithdrawn: boolean;
   isServed: boolean;
   delivery: Delivery | undefined;
@@ -96,7 +100,7 @@ export class Queue {
     this.#waiters.delete(waiter);
   }
 
-  /** The one that has waited longest comes first. */
+  /** The waiters, oldest first. */
   inOrder(): Iterable<Waiter> {
     if (!this.#isSorted) this.#waiters = new Set([...this.#waiters].sort((a, b) => a.since - b.since));
     this.#isSorted = true;
@@ -107,12 +111,12 @@ export class Queue {
 const NO_KEYS: readonly Key[] = [];
 
 export class Waiters {
-  /** Keys that may have something for their waiters, in the order in which they got it. */
+  /** The keys that may have data for their waiters, in the order in which they became ready. */
   readonly ready = new KeyMap<true>();
   readonly #all = new Set<Waiter>();
-  /** By key and group. */
+  /** The queues, by key and then by group. */
   readonly #queues = new KeyMap<Map<string, Queue>>();
-  /** How many waiters each has. */
+  /** The number of waiters of each gateway. */
   readonly #gateways = new Map<GatewayLink, number>();
 
   get all(): ReadonlySet<Waiter> {
@@ -161,7 +165,7 @@ export class Waiters {
     else this.#gateways.delete(gateway);
   }
 
-  /** The keys at which a command with these effects may serve somebody. `changes` is asked only if there are waiters at one. */
+  /** The keys whose waiters these effects may wake. `changes` is called only if an affected key has waiters. */
   wokenBy(effects: readonly Effect[], map: DatabaseMap, changes: () => readonly KeyChange[]): readonly Key[] {
     if (effects.some(isSwap)) return [...this.#queues.keys()];
     if (!effects.some(({ key }) => this.#queues.has(selectedKey(key, map)))) return NO_KEYS;

@@ -19,7 +19,7 @@ export const badGreeting = new Failure(
   'ERR a gateway says its id, 16 hex digits, and the number of its start',
 );
 
-/** A write's number, or that of a gateway's start. */
+/** Parses a write's sequence number, or a gateway's start number. */
 export function numberIn(bytes: Buffer | undefined): number | undefined {
   const text = textOf(bytes);
   const number = /^\d{1,15}$/.test(text) ? Number(text) : Infinity;
@@ -36,6 +36,6 @@ export function senderIn([id, start, word]: readonly Buffer[]): Sender | undefin
 
 export const notThatSlave = new Failure('ERR this is not the slave that was meant');
 
-/** Whether a greeting names another start of a slave than this one (I18). */
+/** Whether a greeting is addressed to another slave process, judging by its nonce (I18). */
 export const isForOther = (words: readonly Buffer[], nonce: string): boolean =>
   words.map(textOf).some((word) => word.startsWith(MEANT_FOR) && word !== MEANT_FOR + nonce);

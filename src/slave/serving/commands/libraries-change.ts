@@ -6,7 +6,7 @@ import { clientNameOf } from '../../../redis/session/client/client-line.ts';
 import type { DispatcherConnection } from '../../../redis/session/dispatcher.ts';
 import { librariesOrderIn } from '../../../redis/session/functions.ts';
 
-/** `then` is called when it is done, with the reason if it is refused. */
+/** Requests a change of the function libraries. Calls `then` afterwards, with the reason if the change was refused. */
 export type ChangeLibraries = (
   change: LibrariesChange,
   by: string,

@@ -1,4 +1,6 @@
-/** The links of gateways on which messages are relayed while a server knows no mesh (`gateway/io/relay.ts`). */
+/**
+ * The gateway links that relay pub/sub messages while some server lacks support for the mesh (`gateway/io/relay.ts`).
+ */
 import type { Reply } from '../../../common/reply.ts';
 import { wrongArity } from '../../../redis/commands/errors.ts';
 import { encodeReply } from '../../../redis/protocol/writer.ts';
@@ -11,7 +13,7 @@ export class Relays {
   readonly #links = new Map<Listener, boolean>();
   #earlier = 0;
 
-  /** Whether a gateway is connected that knows no mesh. */
+  /** Whether a connected gateway lacks support for the pub/sub mesh. */
   get hasGatewayWithoutMesh(): boolean {
     return this.#earlier > 0;
   }

@@ -1,7 +1,7 @@
 /**
- * Scatter-gather commands at a slave: those that look at many partitions (`redis/commands/scatter-gather.ts`). The slave
- * answers their questions itself, for the partitions that it owns. A look is answered at once, unless it has to wait for the disk.
- * A deletion goes the way of every write, and takes as long.
+ * Runs scatter-gather commands (`redis/commands/scatter-gather.ts`) at a slave, which answers their subrequests
+ * (`Question`) itself, for the partitions that it owns. Reads are answered at once, unless they must wait for the disk.
+ * Deletions take the normal write path.
  */
 import { flush } from '../../../redis/types/generic/flush-command.ts';
 import type { ScatterGather, Question } from '../../../redis/commands/scatter-gather.ts';
@@ -64,8 +64,8 @@ export function lookAtOwned(client: SlaveClient, deps: Omit<Looking, 'since' | '
 }
 
 /**
- * What is in memory is read in one turn, and is of one moment. For pages that are not, the command waits while others are served.
- * `arrived`: the questions for whose pages it has waited.
+ * Runs the command's subrequests. Data in memory is read in one turn, and so is consistent. For pages on disk, the
+ * command waits while other clients are served. `arrived` are the subrequests whose pages it has just waited for.
  */
 function lookThrough(looking: Looking, arrived: readonly Question[]): void {
   const { state, scatterGather, since } = looking;
@@ -105,7 +105,7 @@ function resume(looking: Looking, arrived: readonly Question[]): void {
   );
 }
 
-/** A partition of another slave has no keys here. */
+/** Answers a subrequest that reads. Partitions owned by other slaves count as empty. */
 function answerOf(state: State, question: Question, now: Instant, since: Instant): Reply {
   const replica = state.replicas[question.partition];
   if (question.kind === 'delete' || question.kind === 'flush' || isElsewhere(state, question.partition))

@@ -21,7 +21,7 @@ export interface Asked {
   readonly database: number;
 }
 
-/** Where to look, and at what. */
+/** Parses a subcommand into its partition and the function that reads it. */
 export function lookOf(state: State, asked: Asked): (KeyLocation & { readonly look: Look }) | Failure {
   const partitions = state.view?.settings.partitions;
   const partition = partitionIn(asked.args[0], partitions);

@@ -1,7 +1,7 @@
 /**
- * When clients' commands are fed to the machine. An entry of the log costs more than ten commands, and one that follows closely on
- * another would wait for the same disks anyway. So with one partition, writes gather while an entry is open. Clients that write
- * again at once also wait for each other (`common/wave.ts`).
+ * Decides when clients' commands are fed to the state machine. A log entry costs more than ten commands do, and
+ * back-to-back entries would wait for the same disks anyway. So with one partition, writes are batched while an entry
+ * is open (uncommitted). Clients that write again at once also wait for each other, as a *wave* (`common/wave.ts`).
  *
  * Invariant: commands are fed in the order in which they came: with the next answers, after `HELD_MS_MAX`, or with their wave.
  */
@@ -20,7 +20,7 @@ type Take = () => { readonly kind: 'requests'; readonly requests: readonly Reque
 
 export interface BatchHost {
   readonly state: State;
-  /** Feeds what `take` returns, with everything else that this turn brings. `isDue`: as the next step. */
+  /** Feeds the result of `take` to the state machine with this turn's other input or, if `isDue`, as the next step. */
   feedSoon(take: Take, isDue?: boolean): void;
 }
 
@@ -34,7 +34,7 @@ export class Batches {
   #isFeeding = false;
   #hasTimer = false;
 
-  /** Without options, nothing is held. */
+  /** Without `options`, requests are never delayed. */
   constructor(host: BatchHost, options: WaveOptions | undefined) {
     this.#host = host;
     this.#clock = options?.clock;
@@ -57,7 +57,7 @@ export class Batches {
     });
   }
 
-  /** The machine has given answers. */
+  /** Call this when the state machine has given answers. Feeds the batch, unless it is waiting for its wave. */
   goOn(now: Instant): void {
     if (!this.#awaitsWave(now)) this.#feed(true);
   }

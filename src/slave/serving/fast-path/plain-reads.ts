@@ -1,11 +1,11 @@
 /**
- * Plain reads: GET, MGET, EXISTS and PING, answered from the bytes in which they came.
+ * The fast path for plain reads: GET, MGET, EXISTS and PING, answered straight from the input buffer.
  *
  *     *2 $3 GET $n key ─► may we? ─► answer cache ─► output ─► next command … ─► may we still? ─► sent, or taken back
  *
- * It stops at the first command that is not plain: another one, one that has not arrived in full, one on an expired key
- * or a large or cold value, or one that this slave may not answer right now. `data-commands.ts` takes that one and all after
- * it. The caller makes sure that nothing else matters for this connection (`SlaveCommands.answerInPlace`).
+ * The fast path stops at any other command, incomplete input, an expired key, a large or cold value, or a partition
+ * that this slave may not serve now. `data-commands.ts` handles the commands from there on. The caller checks that the
+ * connection's state allows the fast path (`SlaveCommands.answerInPlace`).
  *
  * Invariant: an answer is the one that `data-commands.ts` would give.
  */
@@ -101,8 +101,7 @@ export class PlainReads {
       end = next;
       count += 1;
     }
-    // No step of the machine can run in the meantime, so nothing but time has passed. Only now is it known that the
-    // leases held while all of this was read (P4, P5).
+    // The leases must have held throughout these reads (P4, P5). No step ran meanwhile, so checking the time is enough.
     if (count === 0) return 0;
     const now = this.#host.now();
     if (now >= this.#until || !this.#host.isAwake()) return 0;
@@ -113,7 +112,7 @@ export class PlainReads {
     return count;
   }
 
-  /** Answers the command at this offset, and returns where it ends. 0: it is not plain, and there is no answer. */
+  /** Answers the command at this offset. Returns the offset after it, or 0 if the fast path cannot answer it. */
   #command(at: number): number {
     const start = this.#at;
     const figures = this.#figures;

@@ -1,8 +1,9 @@
 /**
- * `PIAZZA APPLY`: commands that the source of a move has done, as one write together with the partition's applied offset for that source.
+ * `PIAZZA APPLY`: replays commands from a move's source, in one write that also advances the partition's applied offset
+ * for that source.
  *
- * An applied offset is a hidden record that has expired from the start. So it lasts while nothing expires, and the sweep removes it
- * afterwards.
+ * An applied offset is a hidden record that is written already expired. It survives while the move suspends expiry, and
+ * the sweep removes it afterwards.
  *
  * Invariants (protocol T3, T4)
  *   1. The commands are done if and only if the applied offset changes from `from` to `to`, in the same log entry.
@@ -28,7 +29,10 @@ import { clearSome } from './clearing.ts';
 
 const APPLY = Buffer.from('APPLY');
 
-/** A move out writes markers, whose reports tell it that it has heard of all changes. Its applied offsets expire at once. */
+/**
+ * The stages that accept batches. An outbound move writes markers, and knows from their notifications that it has
+ * received all earlier changes. Its applied offsets expire at once.
+ */
 const TAKES_BATCHES: readonly MoveStage[] = ['in', 'out'];
 
 const malformed = new Failure('ERR the commands of this batch are not packed correctly');

@@ -48,7 +48,7 @@ const isUncounted = ({ role, table }: Replica): boolean =>
 const nextKeysOf = ({ table }: Replica): readonly Buffer[] =>
   table.memtables.unmerged.flatMap((memtable) => storeKeysOf(table, memtable, memtable.counted));
 
-/** Partitions with few keys share a slice, and one with many is in several. */
+/** Groups replicas into slices of work. Small partitions share a slice, and a large partition spans several. */
 function* slicesOf(replicas: readonly Replica[]): Generator<readonly Replica[], void> {
   let slice: Replica[] = [];
   let keys = 0;
