@@ -84,7 +84,7 @@ export class DatabaseMap {
     return keyElsewhere(this.selected(databaseOf(stored)), nameOf(stored));
   }
 
-  /** Changes of stored keys, as clients are told of them. */
+  /** Translates key changes from stored database numbers to those that clients select. */
   selectedChanges(changes: readonly KeyChange[]): readonly KeyChange[] {
     if (this.#size === 0) return changes;
     return changes

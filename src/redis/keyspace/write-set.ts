@@ -363,7 +363,7 @@ export class WriteSet implements Data, ReadView {
     return undefined;
   }
 
-  /** Whether the key is there, and was not before. */
+  /** Whether this write set has created the key. */
   hasMade(key: Key): boolean {
     const used = this.#borrowed?.get(key);
     const before = used === undefined ? this.#readView.find(key) : undefined;

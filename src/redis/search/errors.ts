@@ -10,5 +10,5 @@ export function searchError(text: string): Refusal {
   return new Refusal(new Failure(Buffer.from(line, 'latin1').toString()));
 }
 
-/** For a feature of RediSearch that is not built. No such feature is ever ignored. */
+/** The error for a RediSearch feature that is not implemented. Such features are never silently ignored. */
 export const unsupported = (feature: string): Refusal => searchError(`ERR ${feature} is not supported`);

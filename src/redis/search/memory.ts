@@ -42,7 +42,10 @@ export class MemoryAccount {
     this.#holders += 1;
   }
 
-  /** A paused query may still add rows to an index that is closed. Those are bounded, but count for no other account. */
+  /**
+   * A paused query may still add rows to an index whose account is closed. That memory is bounded, but no longer
+   * charged to the shared pool.
+   */
   close(): void {
     this.#holders -= 1;
     if (this.#holders > 0) return;

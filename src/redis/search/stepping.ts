@@ -13,7 +13,7 @@ import { decodeReply } from '../protocol/scanner.ts';
 import { type Interim, interimIn, isStepped, withStep } from './steps.ts';
 import { keptWords } from '../protocol/kept-words.ts';
 
-/** A command waits so long for its index (protocol, Q10), and asks so often meanwhile. */
+/** How long a command waits for its index (protocol, Q10), and how often it polls meanwhile. */
 const WAIT_MS_MAX = 120_000;
 const POLL_MS = 20;
 
@@ -32,7 +32,7 @@ interface Running<C> {
   readonly args: readonly Buffer[];
   readonly token: string;
   readonly ticket: Ticket;
-  /** When the command came, or last got on. */
+  /** When the command arrived, or last made progress. */
   workedAt: number;
 }
 
@@ -47,7 +47,10 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
     this.#deps = deps;
   }
 
-  /** Returns false, and does nothing, unless this command goes in steps. What a gateway sends is a step already. */
+  /**
+   * Starts a command that runs in steps. Returns false for any other command, and for one from a gateway, which is
+   * already a step.
+   */
   takes(client: C, spec: CommandSpec, words: readonly Buffer[]): boolean {
     if (!isStepped(spec) || client.isServer) return false;
     const { connection } = client;
@@ -62,7 +65,7 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
     return true;
   }
 
-  /** The client is gone. The owner drops a job for which nobody asks. */
+  /** Stops sending steps for a disconnected client. The owner then drops the idle job. */
   forget(connection: BlockingClient): void {
     this.#clients.delete(connection);
   }

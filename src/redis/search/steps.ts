@@ -13,12 +13,15 @@ import { type Reply, Simple } from '../../common/reply.ts';
 export interface Step {
   /** The token is the same in all steps of one command, so a cursor recognises a repetition. */
   readonly token: string;
-  /** What the last interim reply has said. It is empty at first. */
+  /** The `progress` of the last interim reply; empty in the first step. */
   readonly progress: string;
 }
 
 export interface Interim {
-  /** `work`: the command is under way. `again`: it could not begin, but soon can. `wait`: that may take a while. */
+  /**
+   * `work`: the command is running. `again`: it could not start, retry at once. `wait`: it could not start, retry after
+   * a delay.
+   */
   readonly kind: 'work' | 'again' | 'wait';
   readonly progress: string;
 }
@@ -56,5 +59,5 @@ export const interimReply = (kind: Interim['kind'], progress = ''): Simple =>
 
 export function interimIn(reply: Reply): Interim | undefined {
   const [, kind, progress = ''] = (reply instanceof Simple ? INTERIM.exec(reply.text) : undefined) ?? [];
-  return kind === undefined ? undefined : { kind: kind as Interim['kind'], progress }; // The pattern has only these.
+  return kind === undefined ? undefined : { kind: kind as Interim['kind'], progress }; // `INTERIM` matches no other kind.
 }

@@ -6,7 +6,7 @@ import { noteProgress } from '../../common/progress.ts';
 
 export type Work<Result = void> = Generator<undefined, Result, undefined>;
 
-/** A loop that takes some nanoseconds for each row yields after so many. */
+/** The number of rows between two yields, for loops that take a few nanoseconds per row. */
 export const ROWS_PER_STEP = 4096;
 
 /** Runs the work until it ends or `isLate` says so. At least one step is taken. */

@@ -50,7 +50,7 @@ export interface Run {
 
 export type ItemAt<Item> = (elements: Packed, place: number) => Item;
 
-/** The places that these ends mean, as `Array.slice` takes them. */
+/** Resolves `from` and `to` to positions, as `Array.slice` does. */
 export function boundsOf(length: number, from = 0, to = length): readonly [from: number, to: number] {
   const place = (end: number): number => Math.min(length, end < 0 ? Math.max(0, length + end) : end);
   return [place(from), place(to)];
@@ -91,7 +91,7 @@ export class ItemsOn<Item> implements Items<Item> {
     return found;
   }
 
-  /** The pages of a span, and the bytes that its elements take there. It stops beyond `bytesMax`. */
+  /** The runs of elements in a span, page by page, and their total size. Stops once the size exceeds `bytesMax`. */
   runsOf(span: Span, bytesMax: number): { readonly runs: readonly Run[]; readonly bytes: number } {
     const runs: Run[] = [];
     let bytes = 0;

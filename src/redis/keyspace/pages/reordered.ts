@@ -14,7 +14,10 @@ export const placesBy = <Value>(
     return compare(values[one] as Value, values[other] as Value); // In bounds.
   });
 
-/** `placesOf`: where the elements are stored, in the new order. It is asked once, at the first visit. Visits go forwards only. */
+/**
+ * `placesOf` returns the elements' stored positions in the new order. It is called once, at the first visit. Visits go
+ * forwards only.
+ */
 export function reordered(elements: Visited, placesOf: () => readonly number[]): Visited {
   const { size } = elements;
   let places: readonly number[] | undefined;

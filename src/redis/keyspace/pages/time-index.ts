@@ -118,13 +118,13 @@ export class TimeIndex {
     return keys.slice(0, countMax);
   }
 
-  /** `fields`: how many the hash has. */
+  /** `fields`: the total number of fields in the hash. */
   lifetime(fields: number): Lifetime {
     const { size } = this;
     return { first: this.timeAt(0), last: size > 0 && size === fields ? this.timeAt(size - 1) : NEVER };
   }
 
-  /** The places among these elements of the fields that expire up to this time, in order. */
+  /** The positions in `elements` of the fields that have expired by `time`, in ascending order. */
   placesUpTo(time: number, elements: Tree): readonly number[] {
     const count = this.countUpTo(time);
     if (count * FIELDS_PER_SEARCH > elements.size) return this.#placesByWalk(time, elements);

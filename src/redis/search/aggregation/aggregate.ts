@@ -55,7 +55,7 @@ function* run({ stages, lastStage }: Pipeline, documents: Source, output: Aggreg
   yield* lastStage.run(source, output);
 }
 
-/** The matches of KNN come by their distances, and all others by their rows. */
+/** Returns a function that builds the result at a position. KNN matches are ordered by distance, all others by row. */
 function* matchReader(
   { flags, query, distanceNames }: AggregateRequest,
   matches: Matches,

@@ -16,7 +16,7 @@ import type { Work } from '../work.ts';
 import { type AggregateRequest, lastArrangementOf, SORTED_COUNT_PRESET } from './request.ts';
 import type { Resources, Result } from './stage.ts';
 
-/** What the reply for an element of an array takes on the heap, beside its bytes. */
+/** The heap overhead of each array element in a reply. */
 const ELEMENT_BYTES = 128;
 
 export class Aggregated {
@@ -28,7 +28,7 @@ export class Aggregated {
   readonly #results: Result[] = [];
   /** The total at the time of each result. */
   readonly #totals: number[] = [];
-  /** The names by slots. A hidden property has none. */
+  /** The property names, indexed by slot; undefined for a hidden property. */
   readonly #names: readonly (Buffer | undefined)[];
   readonly #heads = new Map<HeadName, (result: Result) => Reply>();
   readonly #request: Pick<AggregateRequest, 'flags' | 'isExpanded'>;
@@ -85,7 +85,7 @@ export class Aggregated {
       budget.spendTime(list.weight - weight + result.values.length * ELEMENT_BYTES);
       if (budget.settle()) yield;
     }
-    // The reply leaves now, while a cursor's account stays open.
+    // Release the reply's memory now, because a cursor's account stays open after the reply is sent.
     memory.release(Math.max(0, memory.bytes - bytesBefore));
     return this.#enveloped(list, from, to);
   }

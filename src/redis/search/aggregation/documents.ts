@@ -1,4 +1,4 @@
-/** Gives results the values of their documents: those that LOAD names, and those that other steps may use without it. */
+/** Loads document fields into results: the fields that LOAD names, and those that other steps may use without LOAD. */
 import { type Field, fieldNamed } from '../definition/definition.ts';
 import type { SearchDocument } from '../document.ts';
 import type { Budget } from '../expressions/budget.ts';
@@ -32,7 +32,10 @@ export class Documents {
     this.#append = append;
   }
 
-  /** Makes a field of the index a property, and returns its slot. An expression may not load one that is not SORTABLE. */
+  /**
+   * Adds a field of the index as a property, and returns its slot. `mayLoad` is false for expressions, which cannot
+   * load a non-SORTABLE field.
+   */
   provide(name: string, mayLoad: boolean): number | undefined {
     const { definition } = this.#snapshot;
     const field = fieldNamed(definition, name);

@@ -17,7 +17,7 @@ const EMPTY_DICTIONARY_BYTES = 2048;
 /** The cost of a search in the dictionary. */
 const SEARCH_BYTES = 32 * OPERATION_BYTES;
 
-/** The pairing of two numbers below this one is exact. */
+/** `idOfPair` loses no precision while both ids are below this limit. */
 const PAIRED_MAX = 2 ** 25;
 
 export class Numbering {

@@ -14,10 +14,10 @@ import type { AggregateRequest, Arrangement, GroupBy, Step } from './request.ts'
 import { Sorter } from './sorter.ts';
 import { type Operation, type Resources, type Result, Stage } from './stage.ts';
 
-/** About what the objects of one step, key or reducer take before the first result. */
+/** The approximate initial memory of one step, key or reducer. */
 const PART_BYTES = 1024;
 
-/** About what a byte of an expression takes once it is parsed. */
+/** The approximate memory of a parsed expression, per byte of its source. */
 const EXPRESSION_FACTOR = 200;
 
 export class Pipeline {
@@ -29,7 +29,7 @@ export class Pipeline {
   properties: Properties;
   needsTerms = false;
   readonly #resources: Resources;
-  /** Groups have no documents. */
+  /** Undefined after a GROUPBY, because groups have no documents. */
   #documents: Documents | undefined;
 
   constructor(request: AggregateRequest, snapshot: Snapshot, resources: Resources) {

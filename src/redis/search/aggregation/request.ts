@@ -61,7 +61,7 @@ export const SORTED_COUNT_PRESET = 10;
 const CURSOR_COUNT_PRESET = 1000;
 const SORT_KEYS_MAX = 8;
 
-/** A query cannot pause while it builds its pipeline, or while a result passes through it. */
+/** Limited because a query cannot pause while it builds its pipeline, or while a result passes through the pipeline. */
 const STEP_ARGUMENTS_MAX = 16_384;
 
 export function parseAggregate(
@@ -97,7 +97,7 @@ function readSteps(args: Arguments, plan: Plan, options: QueryOptions, settings:
   );
 }
 
-/** The arrangement behind the last GROUPBY. */
+/** The SORTBY/LIMIT step after the last GROUPBY, if any. */
 export function lastArrangementOf(steps: readonly Step[]): Arrangement | undefined {
   const last = steps.findLast(({ kind }) => kind === 'arrange' || kind === 'group');
   return last?.kind === 'arrange' ? last : undefined;

@@ -40,14 +40,14 @@ export class Result {
   }
 }
 
-/** Returns whether the result goes on. */
+/** Returns false to drop the result. */
 export type Operation = (result: Result) => boolean;
 
 export interface Source {
   readonly length: number;
-  /** Is called once for each place, in their order. */
+  /** Called once for each position, in ascending order. */
   resultAt(place: number): Result;
-  /** Adds what takes too long for `resultAt`. */
+  /** Adds data to a result that is too slow to compute in `resultAt`, which cannot pause. */
   readonly complete?: ((result: Result) => Work) | undefined;
 }
 

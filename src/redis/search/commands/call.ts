@@ -8,18 +8,18 @@ import type { SearchState } from './search-state.ts';
 /** What the slave provides, for the data on which a command is evaluated. */
 export interface SearchHost {
   readonly state: SearchState;
-  /** The indexes of what is committed, unless the write set sees a flush or a swap that is not. */
+  /** The indexes of the committed data; undefined if the write set sees an uncommitted flush or swap. */
   indexesFor(writeSet: WriteSet): Indexes | undefined;
-  /** Whether the slave will drop the reply, because what the write set has relied on needs the log first. */
+  /** Whether the slave will discard the reply, because the write set relied on state that must be logged first. */
   isTentative(writeSet: WriteSet): boolean;
-  /** All data as it is now, until the view is closed. */
+  /** Takes a snapshot of all data, valid until it is closed. */
   freeze(): ReadView & { close(): void };
 }
 
 export interface Call {
   /** The command's name in lower case. */
   readonly name: string;
-  /** The name comes first, and the step is taken out. */
+  /** The command name and its arguments, without the step argument (`../steps.ts`). */
   readonly args: readonly Buffer[];
   readonly writeSet: WriteSet;
   readonly host: SearchHost;

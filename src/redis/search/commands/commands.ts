@@ -51,7 +51,7 @@ export function runSearchCommand(words: readonly Buffer[], writeSet: WriteSet, h
   if (job !== undefined) return runJob(call, job, step?.progress);
   // A cursor has its rows already. All else reads records that the command does not name (protocol, L8).
   if (command !== ftCursor) writeSet.stray();
-  // A job outlives the bytes of its request.
+  // Copy the arguments, because a job outlives the request's buffer.
   if (step !== undefined) call.args = keptWords(words.toSpliced(1, 1));
   return command(call);
 }

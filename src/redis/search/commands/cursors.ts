@@ -14,7 +14,7 @@ import type { Work } from '../work.ts';
 
 export const CURSORS_MAX = 128;
 
-/** A cursor remembers the pages of so many commands. */
+/** The number of recent reads whose page offsets a cursor remembers. */
 const READS_KEPT = 64;
 
 /** Ids have 46 bits, which Lua still prints as whole numbers. */
@@ -28,7 +28,7 @@ const TOO_LARGE = new Refusal(
 interface Opening {
   readonly definition: Definition;
   readonly rows: Aggregated;
-  /** The rows of a page. The first page has been sent. */
+  /** The page size in rows. The first page has already been sent. */
   readonly count: number;
   readonly maxIdleMs: number;
 }
@@ -39,7 +39,9 @@ export interface Cursor extends Opening {
   count: number;
   next: number;
   usedAt: number;
-  /** Where the pages of the last commands began, by their tokens. A read may be evaluated twice, and must not skip a page then. */
+  /**
+   * The page offset of each recent read, by its token. A read may be evaluated twice, and must not skip a page then.
+   */
   readonly starts: Map<string, number>;
 }
 
@@ -87,7 +89,10 @@ export class Cursors {
     return cursor !== undefined && this.#isIdle(cursor) ? undefined : cursor;
   }
 
-  /** The next page, with the id that follows it. A page that fails ends the cursor, which would otherwise lack it. */
+  /**
+   * Returns the next page and the cursor id (0 at the end). A failure closes the cursor, so that no page is silently
+   * skipped.
+   */
   *read(cursor: Cursor, token: string): Work<Reply> {
     const { starts, rows, count } = cursor;
     const from = starts.get(token) ?? cursor.next;

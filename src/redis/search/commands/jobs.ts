@@ -2,10 +2,13 @@
 import type { Reply } from '../../../common/reply.ts';
 import type { Work } from '../work.ts';
 
-/** Each job keeps a snapshot of the store. Further long queries wait. */
+/** The maximum number of paused jobs, since each holds a snapshot of the store. Further long queries wait. */
 const JOBS_MAX = 32;
 
-/** The next step comes at once, unless the client or its server is gone. */
+/**
+ * A job that is paused for this long is dropped. Its next step would have come at once, unless the client or gateway is
+ * gone.
+ */
 const IDLE_MS_MAX = 5_000;
 
 export interface Job {
@@ -14,7 +17,7 @@ export interface Job {
   readonly deadline: number;
   /** Whether the work can go on after a pause. */
   isSound(): boolean;
-  /** Is called once, before the first pause. */
+  /** Freezes the data that the job reads. Called once, before the first pause. */
   preserve(): void;
   /** Is called once, however the job ends. */
   close(): void;
@@ -43,8 +46,8 @@ export class Jobs {
   }
 
   /**
-   * Only an interim reply tells the name, and that reply is sent only if the job's snapshot may be shown (protocol, P4). So a job
-   * whose reply was dropped is never continued.
+   * Stores a job under `name`. Only an interim reply reveals the name, and that reply is sent only if the job's
+   * snapshot may be shown (protocol, P4). So a job whose reply was dropped is never continued.
    */
   pause(job: Job, name: string, user: string | undefined): void {
     this.#paused.set(name, { job, user, pausedAt: this.#clock() });

@@ -72,7 +72,7 @@ export const ftCursor: SearchCommand = (call) => {
 
 function readCursor(call: Call, cursor: Cursor): Reply {
   const { args, step, host } = call;
-  // A transaction or script may be evaluated twice, and has no token by which the cursor could tell.
+  // A transaction or script may be evaluated twice, and has no token by which the cursor could detect the repeat.
   if (step === undefined) throw unsupported('FT.CURSOR READ in a transaction or script');
   const count = args.length === 4 ? 0 : integerOf(argument(args, 5));
   if (count === undefined || count < 0) throw searchError('Bad value for COUNT');
@@ -97,7 +97,10 @@ export const ftTagvals: SearchCommand = (call) => {
   });
 };
 
-/** Programs name new keys after `num_docs`, so FT.INFO waits for a build like a search, unless a client has just caused it (Q10). */
+/**
+ * Programs derive new key names from `num_docs`, so FT.INFO waits for an index build as a search does, unless a client
+ * has just created or altered the index (Q10).
+ */
 export const ftInfo: SearchCommand = (call) => {
   const { host, writeSet } = call;
   const target = queried(call, 'Unknown index name');

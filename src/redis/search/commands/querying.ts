@@ -1,4 +1,4 @@
-/** Brings a command to the snapshot of its index, or tells it to come again (protocol, Q9 to Q12). */
+/** Gets the index snapshot for a command, or returns an interim reply that asks for a retry (protocol, Q9 to Q12). */
 import { nameOf } from '../../../common/ids.ts';
 import type { Reply, Simple } from '../../../common/reply.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
@@ -18,7 +18,10 @@ import type { Job } from './jobs.ts';
 import { QUERY_MS_MAX, runJob, SLICE_MS, TOO_SLOW } from './running.ts';
 import type { Target } from './target.ts';
 
-/** Many commands may wait for a build, and the slave works on it anyway. This is enough for a small database. */
+/**
+ * The time that a waiting command spends on an index build, enough for a small database. Short, because many commands
+ * may be waiting, and the slave builds in the background anyway.
+ */
 const BUILD_SLICE_MS = 0.2;
 
 export interface Querying {

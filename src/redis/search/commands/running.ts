@@ -1,4 +1,7 @@
-/** Runs the work of a command: a slice of it if the command comes in steps, and otherwise all, within the time of a script. */
+/**
+ * Runs a command's work: for one time slice if the command runs in steps, otherwise to the end, within the script time
+ * limit.
+ */
 import { fault } from '../../../common/fault.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { below } from '../../../common/util/prng.ts';
@@ -9,16 +12,22 @@ import { advance } from '../work.ts';
 import type { Call } from './call.ts';
 import type { Job } from './jobs.ts';
 
-/** A new query gets a whole slice, and all paused queries share one. Other clients wait about so long in each turn. */
+/**
+ * A new query gets a whole time slice, and all paused queries share one. Other clients wait about this long in each
+ * turn.
+ */
 export const SLICE_MS = 4;
 
-/** The time of a query without TIMEOUT. Its snapshot keeps the store from reusing space meanwhile. */
+/** The time limit of a query without TIMEOUT. While a query runs, its snapshot keeps the store from reusing space. */
 export const QUERY_MS_MAX = 300_000;
 
-/** The progress of a long query that found no room among the jobs. It gets no further slice until there is room. */
+/**
+ * The `progress` value of a long query that found the job table full. The query gets no further slice until there is
+ * room.
+ */
 export const QUEUED = 'queued';
 
-/** RediSearch would by default answer with what it has found so far, which looks like a whole result. */
+/** A timeout is an error here. RediSearch by default returns a partial result, which looks like a complete one. */
 const TIMED_OUT = searchError('Timeout limit was reached');
 
 export const TOO_SLOW = new Refusal(

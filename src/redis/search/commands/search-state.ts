@@ -16,9 +16,12 @@ const TOO_MUCH = new Refusal(
 );
 
 export interface Pacing {
-  /** Milliseconds that also pass within a step of the slave. */
+  /** A clock in milliseconds that keeps running during a step of the slave's state machine. */
   readonly clock: () => number;
-  /** A slice also ends after so many steps. The simulation needs that, since its clock stands still during a slice. */
+  /**
+   * The maximum number of steps in a slice. The simulation needs this limit, since its clock stands still during a
+   * slice.
+   */
   readonly sliceSteps: number;
 }
 
@@ -26,7 +29,7 @@ export class SearchState {
   readonly pool: MemoryPool = { bytes: 0, bytesMax: scaledToAmpleMemory(QUERY_BYTES_MAX), refusal: TOO_MUCH };
   readonly jobs: Jobs;
   readonly cursors: Cursors;
-  /** The indexes that clients have lately created or altered here, until that is committed. */
+  /** The names of the indexes whose creation or alteration at this slave is not committed yet. */
   readonly created = new Set<string>();
   readonly clock: () => number;
   readonly #sliceSteps: number;

@@ -49,7 +49,10 @@ export function targetOf(call: Call, name: string, access: Access): Target | und
   return target;
 }
 
-/** Each command has its own words for a missing index, and programs match them. */
+/**
+ * The index that a command reads. `missing` is the error for an unknown index; it differs by command, and programs
+ * match its text.
+ */
 export function queried(call: Call, missing = `${wordAt(call, 1)}: no such index`): Target {
   const target = targetOf(call, wordAt(call, 1), 'read');
   if (target === undefined) throw searchError(missing);
@@ -60,7 +63,7 @@ export function checkAccess(call: Call, definition: Pick<Definition, 'prefixes'>
   if (!mayAccess(call, definition, access)) throw NO_PERMISSION;
 }
 
-/** One selector must allow the command, database 0, and every key that the prefixes can begin (protocol, Q16). */
+/** A single ACL selector must allow the command, database 0, and every key under the prefixes (protocol, Q16). */
 export function mayAccess(
   { writeSet: { user }, name }: Call,
   { prefixes }: Pick<Definition, 'prefixes'>,
@@ -77,7 +80,10 @@ export function mayAccess(
   );
 }
 
-/** A pattern that matches a prefix matches all that begins with it, if the pattern ends in a star that is not escaped or in brackets. */
+/**
+ * Whether the glob matches every key with this prefix: it must match the prefix, and end in a star that is not escaped
+ * or in brackets.
+ */
 function matchesAllWith(glob: string, prefix: string): boolean {
   let at = 0;
   while (at < glob.length - 1)

@@ -79,7 +79,7 @@ export type Field = TextField | TagField | NumericField | GeoField | VectorField
 export const fieldNamed = ({ fields }: Definition, name: string): Field | undefined =>
   fields.find((field) => field.name === name);
 
-/** A definition without STOPWORDS has this very object. */
+/** The default stopwords. A definition without STOPWORDS refers to this object, so it can be compared by identity. */
 export const STOPWORDS_PRESET: ReadonlySet<string> = new Set(
   [
     'a an and are as at be but by for if in into is it no not of on or such',

@@ -11,7 +11,7 @@ export interface Failures {
 
 export interface IndexFigures {
   readonly documents: number;
-  /** The rows of old versions count too. */
+  /** The number of rows, including those of old document versions. */
   readonly rows: number;
   readonly terms: number;
   readonly records: number;

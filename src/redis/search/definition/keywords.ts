@@ -2,7 +2,7 @@
 import { searchError } from '../errors.ts';
 import type { Arguments } from '../results/arguments.ts';
 
-/** Takes the next argument if it is one of the keywords. */
+/** Consumes and returns the next argument if it is one of the keywords. */
 export const accepted = <Keyword extends string>(
   args: Arguments,
   ...keywords: readonly Keyword[]

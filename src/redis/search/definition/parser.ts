@@ -22,9 +22,9 @@ const TEXT_FIELDS_MAX = 128;
 /** With more text fields, FT.INFO shows MAXTEXTFIELDS. */
 const NARROW_TEXT_FIELDS_MAX = 32;
 
-/** Each written key is compared with each prefix. */
+/** Limited because each written key is compared with each prefix. */
 const PREFIXES_MAX = 1024;
-/** A definition is parsed in one step, and is kept on the heap. */
+/** The size limit of a definition, which is parsed without a pause and kept on the heap. */
 const BYTES_MAX = 256 << 10;
 const WORD_OVERHEAD_BYTES = 8;
 
@@ -147,7 +147,10 @@ function withFields(before: Definition, args: Arguments): Definition {
 
 const isIndexedText = ({ kind, flags }: Field): boolean => kind === 'TEXT' && !flags.has('NOINDEX');
 
-/** RediSearch checks only these paths. A malformed path of another field finds nothing. */
+/**
+ * Like RediSearch, validates only the paths of vector fields and of indexed text fields with an alias. Any other
+ * malformed path matches nothing.
+ */
 function checkPath(field: Field, index: string): void {
   const { kind, identifier, name } = field;
   const isChecked = kind === 'VECTOR' || (isIndexedText(field) && name !== identifier);

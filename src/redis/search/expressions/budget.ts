@@ -10,20 +10,20 @@ import { type Value, weightOf } from './value.ts';
 /** The largest JSON document fits, and no string reaches the length at which V8 throws. */
 const RESULT_MIB_MAX = 256;
 
-/** Handling so many bytes takes about a tenth of a millisecond. */
+/** The bytes handled between two yields: about a tenth of a millisecond of work. */
 const BYTES_PER_STEP = 65_536;
 
-/** One operation on numbers or short strings takes as long as handling about so many bytes. */
+/** The cost, in bytes, charged for one operation on numbers or short strings. */
 export const OPERATION_BYTES = 32;
 
-/** Finding a value in a document takes a microsecond or two. */
+/** The cost, in bytes, charged for finding a value in a document, which takes a microsecond or two. */
 const LOADING_BYTES = 1024;
 
 export class Budget {
   readonly #memory: MemoryAccount | undefined;
   #stepBytes = 0;
   #resultBytes = 0;
-  /** The most that a result has needed. The next result uses the same room. */
+  /** The peak memory of any result so far. The next result reuses this reservation. */
   #takenBytes = 0;
 
   constructor(memory: MemoryAccount | undefined) {

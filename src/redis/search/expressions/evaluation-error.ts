@@ -1,4 +1,7 @@
-/** An expression has no value for one result. This is no `Refusal`, because the results before that one still count. */
+/**
+ * Thrown when an expression cannot be evaluated for a result. Not a `Refusal`, because the earlier results are still
+ * returned.
+ */
 export class EvaluationError extends Error {
   override readonly name = 'EvaluationError';
 }

@@ -30,7 +30,10 @@ export function* tokensOf(source: string): Generator<Token, undefined> {
   }
 }
 
-/** A quote behind a backslash closes the string only if the line has no later one. Without any, the result is `opening`. */
+/**
+ * The offset of the closing quote, or `opening` if there is none. An escaped quote closes the string only if the line
+ * has no later quote.
+ */
 function closingQuoteOf(source: string, opening: number): number {
   let closing = opening;
   for (let at = opening + 1; at < source.length; at += 1) {

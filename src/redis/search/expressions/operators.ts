@@ -31,7 +31,7 @@ function operandOf(value: Value): number {
 
 const remainderOf = (a: number, b: number): number => (Math.trunc(a) % Math.trunc(b)) + 0;
 
-/** If one value is a number, returns the other if that cannot become one. */
+/** If one operand is a number and the other cannot be converted to a number, returns that other operand. */
 function inconvertibleOf(a: Value, b: Value): Value | undefined {
   if (typeof a !== 'number' && typeof b !== 'number') return undefined;
   const other = typeof a === 'number' ? b : a;

@@ -30,7 +30,7 @@ export type Expression =
   /** The operations apply from the left. They are a list, so that thousands of alternatives need no deep stack. */
   | { readonly kind: 'chain'; readonly first: Expression; readonly operations: readonly Operation[] };
 
-/** Parsing and evaluation recurse. */
+/** Nesting is limited because parsing and evaluation are recursive. */
 export const EXPRESSION_DEPTH_MAX = 256;
 
 /** Parsing does not pause. This bound also holds for all expressions of a command together. */
@@ -49,7 +49,7 @@ export function parseExpression(source: string): Expression {
 class Parser {
   readonly #tokens: Iterator<Token, undefined>;
   #token: Token = { kind: 'end', text: '', offset: 0 };
-  /** A syntax error quotes the latest token that is no sign. */
+  /** The latest token other than an operator or punctuation, which a syntax error quotes. */
   #near = '';
   #depth = 0;
 
@@ -125,7 +125,7 @@ class Parser {
     return true;
   }
 
-  /** Returns the token that it leaves. */
+  /** Consumes and returns the current token. */
   #next(): Token {
     noteProgress();
     const left = this.#token;

@@ -29,7 +29,7 @@ export const isInRange = (value: number, range: Range): boolean =>
 export class Buckets {
   readonly #memory: MemoryAccount;
   readonly #buckets: Bucket[] = [];
-  /** The number between each bucket and the next. Both buckets may have it. */
+  /** The boundary value between each bucket and the next. Both buckets may contain that value. */
   readonly #bounds: number[] = [];
 
   constructor(memory: MemoryAccount) {

@@ -68,14 +68,17 @@ export class FieldIndexes {
   readonly #readers: readonly { field: Field; reader: ValueReader }[];
   readonly #languageReader: ValueReader | undefined;
   readonly #scoreReader: ValueReader | undefined;
-  /** These arrays and lists go by the places of the fields. */
+  /** The next three members are indexed by `Field.place`. */
   readonly #indexes: readonly (TagIndex | NumericIndex | GeoIndex | VectorIndex | undefined)[];
   readonly #sortValues: readonly (SortValues | undefined)[];
   readonly #missing: Lists;
   /** Stays empty without SCORE_FIELD. */
   readonly #scores: Column<Float32Array>;
   #records = 0;
-  /** The first document pays for the objects, because the constructor must not throw. */
+  /**
+   * The memory of the field objects is charged when the first document is added, because the constructor must not
+   * throw.
+   */
   #isEmpty = true;
 
   constructor(definition: Definition, memory: MemoryAccount) {
@@ -194,7 +197,7 @@ export class FieldIndexes {
     draft.score = firstOf(this.#scoreReader?.numbers(draft.document)) ?? draft.score;
   }
 
-  /** Returns the indexing error, as the methods below do. */
+  /** Returns the indexing error, if any. The methods below do the same. */
   #readField(draft: Draft, field: Field, reader: ValueReader): string | undefined {
     const { row, document } = draft;
     switch (field.kind) {

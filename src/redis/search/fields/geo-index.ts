@@ -26,7 +26,7 @@ export class GeoIndex {
     this.#geohashes.add(row, points.map(geohashOf));
   }
 
-  /** No more rows than this match. */
+  /** An upper bound on the number of matching rows. */
   estimate(query: Circle): number {
     return selectionOf(query).ranges.reduce((sum, range) => sum + this.#geohashes.estimate(range), 0);
   }

@@ -41,7 +41,7 @@ export class NumericIndex {
     this.#ends.push(this.#numbers.length);
   }
 
-  /** No more rows than this match. */
+  /** An upper bound on the number of matching rows. */
   estimate(range: Range): number {
     return this.#buckets.covering(range).reduce((sum, { rows }) => sum + rows.length, 0);
   }

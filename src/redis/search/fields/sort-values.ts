@@ -7,7 +7,10 @@ import type { Values } from './values.ts';
 
 /** A longer text keeps its case, because folding makes several copies on the heap. */
 const FOLDED_BYTES_MAX = 1 << 20;
-/** The first short texts are also kept as strings. A field by which people group has few, and then a query makes no new ones. */
+/**
+ * Limits for interning short texts. A field used for grouping has few distinct values, so a query then allocates no
+ * strings.
+ */
 const SHARED = { countMax: 1024, lengthMax: 64, bytesEach: 160 };
 
 export class SortValues {

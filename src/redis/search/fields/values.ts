@@ -33,7 +33,7 @@ const NUMBERS: JsonType<number> = {
   elementError: 'NUMERIC fields can only contain numeric or nulls',
 };
 
-/** An index keeps its last error, so that quotes only the start of a value. */
+/** An error quotes at most this much of a value, because the index keeps its last error in memory. */
 const QUOTED_BYTES_MAX = 256;
 
 export class ValueReader {

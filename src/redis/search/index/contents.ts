@@ -31,7 +31,10 @@ import { LiveRows } from './live-rows.ts';
 /** A row for a version that is not committed yet. Only the queries that see this version see the row. */
 interface Provisional {
   readonly row: number;
-  /** A copy of the record. The record of a paged document does not say all, so there the write itself is compared. */
+  /**
+   * Identifies the version: a copy of the record or, for a paged document, whose record lacks the contents, the written
+   * entry itself.
+   */
   readonly version: Buffer | Entry;
 }
 
@@ -61,10 +64,13 @@ export class Contents {
   readonly #pool: MemoryPool;
   readonly #filter: ReturnType<typeof filterOf>;
   readonly #rowWeight: number;
-  /** By row. */
+  /** The key id and the weight of each row. */
   readonly #keyIds: Column<Uint32Array>;
   readonly #rowWeights: Column<Uint32Array>;
-  /** Plus 1: the row of the same key before each row, and the last row of each key. */
+  /**
+   * Linked lists of each key's rows: the previous row for each row, and the last row for each key. Stored as row + 1; 0
+   * means none.
+   */
   readonly #earlierRows: Column<Uint32Array>;
   readonly #lastRows: Column<Uint32Array>;
   /** By the id of a key: its live row plus 1, its part of `liveWeight`, and how often it is in `#stale`. */
@@ -131,7 +137,7 @@ export class Contents {
     return this.#weights.at(id) > 0 || this.#marks.at(id) > 0;
   }
 
-  /** A write to this key is committed. `isCollection`: it may have left a document. */
+  /** Marks a key as stale after a committed write. `isCollection`: the key may now hold a document. */
   mark(name: Key, isCollection: boolean): void {
     this.#change(() => {
       const id = isCollection || this.listsKeys ? this.#idOf(name) : this.keys.idOf(name);
@@ -142,7 +148,7 @@ export class Contents {
     });
   }
 
-  /** Indexes a key that is older than these contents, unless they have seen it since. */
+  /** Indexes a key that existed before these contents were created, unless it is already indexed or marked stale. */
   fill(name: Key, committed: ReadView): void {
     this.#change(() => {
       const id = this.#idOf(name);
@@ -150,7 +156,7 @@ export class Contents {
     });
   }
 
-  /** Takes the oldest mark. */
+  /** Dequeues the oldest stale key and reindexes it, unless it is queued again further back. */
   refreshNext(committed: ReadView): void {
     this.#change(() => {
       const id = this.#stale.shift();
@@ -188,7 +194,10 @@ export class Contents {
     else this.#provisional.set(name, provisional);
   }
 
-  /** Whoever keeps the contents looks at `broken` afterwards, and decides what the error means. */
+  /**
+   * Runs a change, and records any error in `broken` instead of throwing. The owner of the contents checks `broken`
+   * afterwards.
+   */
   #change<Result>(change: () => Result): Result | undefined {
     try {
       return this.broken === undefined ? change() : undefined;

@@ -9,9 +9,9 @@ import type { LiveRows } from './live-rows.ts';
 const BLOCK_ROWS = 256;
 
 export interface DueRows {
-  /** Their documents have expired as a whole. */
+  /** The rows whose whole document has expired. */
   readonly gone: readonly number[];
-  /** Their hashes have lost some fields. */
+  /** The rows of hashes in which some fields have expired. */
   readonly changed: readonly number[];
 }
 
@@ -24,10 +24,10 @@ const sooner = (one: number, other: number): number =>
 export const endOf = (entry: Entry): number => sooner(entry.expiresAt, lifetimeOf(entry).last);
 
 export class Expiries {
-  /** By row: when its first part expires, and when all of it has. */
+  /** For each row: the earliest expiry time of its key or fields, and the time when the whole document is gone. */
   readonly #firsts: Column<Float64Array>;
   readonly #ends: Column<Float64Array>;
-  /** No live row of a block is due before the block's time, and none at all before `#next`. */
+  /** For each block, a lower bound on the expiry times of its live rows. `#next` is the bound over all blocks. */
   readonly #blocks: Column<Float64Array>;
   #next = NEVER;
 

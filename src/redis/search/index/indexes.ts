@@ -24,16 +24,16 @@ import { covers, PrefixTree } from './prefix-tree.ts';
 import { SearchIndex } from './search-index.ts';
 
 export interface IndexSource {
-  /** Shows what is committed at the time of each read, and takes nothing for expired. */
+  /** A live view of the committed data, which ignores expiry times. */
   readonly committed: ReadView;
   /** The keys of database 0 in the order of their slots. A key that is written meanwhile may be left out. */
   scan(): Iterable<readonly [Key, Entry]>;
-  /** Milliseconds that also pass within a step of the slave. */
+  /** A clock in milliseconds that keeps running during a step of the slave's state machine. */
   clock(): number;
   readonly bytesMax: number;
-  /** Less garbage is not worth a compaction. */
+  /** The minimum amount of garbage that justifies a compaction. */
   readonly garbageMin: number;
-  /** Hears of an error that has broken an index. It throws those that concern the whole slave. */
+  /** Called with an error that has broken an index. Rethrows errors that concern the whole slave. */
   onError(error: unknown): void;
 }
 
@@ -44,18 +44,26 @@ const FAILED = new Refusal(
   new Failure('ERR the index has failed by an internal error, see the log of the slave'),
 );
 
-/** From this share of the limit on, the largest index yields. At the limit itself, the one that happens to grow is lost too. */
+/**
+ * Above this fraction of the memory limit, the largest index is evicted. At the limit itself, so is whichever index is
+ * growing.
+ */
 const FULL_SHARE = 0.9;
 
-/** An index that yields is rebuilt at once if that may leave at most this share of it. */
+/** An evicted index is rebuilt at once if the rebuild may shrink it below this fraction of its size. */
 const REBUILT_SHARE_MAX = 0.75;
 
-/** Beyond this backlog, or when a search waits, indexing keeps pace with the writers (Q6), for up to so many marks and milliseconds a turn. */
+/**
+ * Beyond this backlog, or when a search waits, indexing keeps pace with the writers (Q6), within the two per-turn
+ * limits below.
+ */
 const BACKLOG_MAX = 10_000;
 const PACED_MARKS_MAX = 2_048;
 const PACED_MS_MAX = 50;
 
-/** A build that fails again is wasted, so the pause before the next one doubles. */
+/**
+ * The delay before an unloaded index is rebuilt. It doubles with each attempt, because a failed build is wasted work.
+ */
 const RELOAD_MS = { first: 30_000, most: 1_800_000 };
 
 interface Pass {
@@ -87,7 +95,7 @@ export class Indexes {
     return this.#busy.size > 0 || this.#unbuilt.size > 0;
   }
 
-  /** Takes a change of the catalog. Without a record the index is dropped. */
+  /** Applies a change of the catalog. Without a record the index is dropped. */
   define(name: string, record: Buffer | undefined, isNew = false): void {
     const old = this.byName.get(name);
     if (old !== undefined) this.#drop(old);
@@ -99,7 +107,7 @@ export class Indexes {
     this.#unbuilt.add(index);
   }
 
-  /** Takes a write to the key of database 0 whose name is between these offsets. */
+  /** Marks a written key of database 0 as stale in the indexes that cover it. The key's name is `bytes[from..to)`. */
   mark(bytes: Buffer, from: number, to: number, isCollection: boolean): void {
     const candidates = this.#tree.candidatesFor(bytes, from, to);
     if (candidates.length === 0) return;
@@ -112,7 +120,7 @@ export class Indexes {
     }
   }
 
-  /** The indexes that cover all keys that begin so. */
+  /** The indexes that cover every key that starts with `name`. */
   covering(name: string): readonly SearchIndex[] {
     return this.#tree
       .candidatesFor(bytesOfText(name), 0, name.length)
@@ -173,7 +181,7 @@ export class Indexes {
     const isPaced = index.isAwaited || index.contents.backlog > BACKLOG_MAX;
     let owed = isPaced ? Math.min(index.newMarks, PACED_MARKS_MAX) : 0;
     index.newMarks = 0;
-    // The one step beyond those that are owed makes the backlog shrink.
+    // Do one step more than `owed`, so that the backlog shrinks.
     for (; !isDone() && (owed >= 0 || !isLate()); owed -= 1) {
       noteProgress();
       index.work(this.#source.committed);
@@ -184,7 +192,7 @@ export class Indexes {
     index.compactIfDue(this.#source.garbageMin, this.#roomBytes);
   }
 
-  /** Takes the next key of the pass. */
+  /** Indexes the next key of the table scan. */
   #build(): void {
     noteProgress();
     const pass = (this.#pass ??= {
@@ -192,7 +200,7 @@ export class Indexes {
       filling: new Map([...this.#unbuilt].map((index) => [index, index.contents])),
       last: undefined,
     });
-    // A scan that has thrown would seem to have reached its end.
+    // Discard the pass if the scan throws, because its iterator would then appear to be finished.
     this.#pass = undefined;
     const next = pass.filling.size === 0 ? undefined : pass.entries.next();
     if (next === undefined || next.done === true) return this.#endPass(pass);

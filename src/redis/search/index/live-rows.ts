@@ -4,7 +4,7 @@ import { isVisible } from './visible-rows.ts';
 export class LiveRows {
   bits = new Uint32Array(0);
   count = 0;
-  /** The sum of the lengths of their texts, which BM25 needs. */
+  /** The total text length of the rows, which BM25 needs. */
   totalLength = 0;
   #isShared = false;
 
@@ -36,7 +36,7 @@ export class LiveRows {
     return copy;
   }
 
-  /** Keeps the copies so far valid. Most queries end before the next write, and so cause no copying. */
+  /** Keeps borrowed copies valid, by copy-on-write. Most queries end before the next write, and so cause no copying. */
   preserve(): void {
     this.#isShared = true;
   }

@@ -31,7 +31,7 @@ export class Moment {
   /** The keys that need provisional rows. */
   readonly #pending: Key[] = [];
 
-  /** The contents must be current. The write set hears of each expiry time on which the snapshot relies (H1). */
+  /** `contents` must be up to date. Each expiry on which the snapshot relies is recorded in the write set (H1). */
   constructor(contents: Contents, writeSet: WriteSet, changed: Changed) {
     this.contents = contents;
     this.#view = writeSet;

@@ -42,7 +42,10 @@ export class PrefixTree<Index extends Defined> {
   }
 }
 
-/** The paths of an index's nodes. None begins with another, so a key meets the index at most once. */
+/**
+ * The tree paths under which an index is stored. No path is a prefix of another, so a lookup finds the index at most
+ * once.
+ */
 function pathsOf({ prefixes }: Definition): readonly string[] {
   const paths: string[] = [];
   for (const path of prefixes.map((prefix) => prefix.slice(0, DEPTH_MAX)).sort()) {

@@ -13,10 +13,10 @@ import type { IndexingFailure } from '../fields/field-indexes.ts';
 import type { MemoryPool } from '../memory.ts';
 import { Contents } from './contents.ts';
 
-/** A compaction takes so many steps for each stale key, so that it gains on any writers. */
+/** The number of compaction steps per stale key, so that a compaction outpaces the writers. */
 const COMPACTION_STEPS = 3;
 
-/** A step of a compaction passes over so many dead rows or keys. */
+/** The maximum number of dead rows or keys that one compaction step skips. */
 const SKIPPED_MAX = 256;
 
 interface Compaction {
@@ -31,9 +31,15 @@ export class SearchIndex {
   contents: Contents;
   /** The error that searches get while the index is unloaded. Its contents stay empty then. */
   unloaded: Refusal | undefined;
-  /** Whether a client has just created or altered it here. Only then does FT.INFO show a build (protocol, Q10). */
+  /**
+   * Whether a client has just created or altered the index at this slave. Only then does FT.INFO show a build
+   * (protocol, Q10).
+   */
   isNew = false;
-  /** Whether a search has had to wait for the backlog, and how many marks have come since that was last worked on. */
+  /**
+   * `isAwaited`: a search has had to wait for the backlog. `newMarks`: the keys marked stale since the backlog was last
+   * worked on.
+   */
   isAwaited = false;
   newMarks = 0;
   /** How often the index was built again after it had been unloaded. */
@@ -140,7 +146,10 @@ export class SearchIndex {
   }
 }
 
-/** The keys of the live rows in their order, and then all that may exist. Undefined stands for some that were passed over. */
+/**
+ * Yields the key ids of the live rows in row order, then those of all keys that may exist. Yields undefined now and
+ * then while skipping, so that the caller can pause.
+ */
 function* keyIdsOf(contents: Contents): Generator<number | undefined, void> {
   const {
     end,

@@ -15,13 +15,13 @@ export type RowList = Uint32Array;
 export interface VisibleRows {
   readonly definition: Definition;
   readonly settings: SearchSettings;
-  /** For what the query itself keeps. The account is closed when the query ends. */
+  /** The account for the query's own memory, closed when the query ends. */
   readonly memory: MemoryAccount;
-  /** A bit for each row that counts. */
+  /** A bitmap of the visible rows. */
   readonly visible: Uint32Array;
-  /** No row from this one on is visible. */
+  /** All visible rows are below this row number. */
   readonly end: number;
-  /** How many rows are visible. If that equals `end`, all below it are. */
+  /** The number of visible rows. If it equals `end`, every row below `end` is visible. */
   readonly count: number;
   /** The sum of `fields.lengthOf` over the visible rows. */
   readonly totalLength: number;

@@ -12,7 +12,7 @@ import type { RowList } from '../index/visible-rows.ts';
 /** A union with more children keeps them in a heap, so that a row does not cost a look at each of 10,000 tags. */
 const SCANNED_CHILDREN_MAX = 8;
 
-/** Is above all rows, and still a small integer for V8. */
+/** A sentinel above all rows that is still a small integer for V8. */
 const NO_ROW = 2 ** 31 - 1;
 
 export class Cursor {
@@ -21,10 +21,12 @@ export class Cursor {
   /** The first `hitCount` of these are the children that match the present row, in their order. */
   readonly hits: Cursor[];
   hitCount = 0;
-  /** For a word: its posting in the present row, and what an occurrence in each field counts. */
+  /** For a word: its posting in the current row, and the weight of an occurrence in each field. */
   posting = 0;
   readonly fieldWeights: ByField<number> = [];
-  /** The scorer keeps the node's part here, because V8 allocates a fraction that a recursive function returns. */
+  /**
+   * The node's score. Stored rather than returned, because V8 heap-allocates a float that a recursive function returns.
+   */
   score = NaN;
 
   readonly #children: Cursor[];
@@ -34,7 +36,10 @@ export class Cursor {
   readonly #termRows: RowList = NO_ROWS;
   readonly #postings: Uint32Array = NO_ROWS;
   #postingAt = 0;
-  /** The keys in the parent's heap: no row before `#next` is still to match, and `#rank` is the place among the children. */
+  /**
+   * The sort keys in the parent's heap: `#next` is a lower bound on the next matching row, and `#rank` the position
+   * among the siblings.
+   */
   #next = -1;
   readonly #rank: number;
 

@@ -25,10 +25,10 @@ export interface MatchedTerm {
 
 export interface Matches {
   readonly rows: RowList;
-  /** For each name, the distances beside the rows. NaN: the row has none. */
+  /** For each distance name, the distance of each row, in the order of `rows`; NaN if a row has no distance. */
   readonly distances: ReadonlyMap<string, Float64Array>;
   readonly warnings: readonly string[];
-  /** Beside the rows. */
+  /** The score of each row, in the order of `rows`. */
   scores(): Work<Float64Array>;
   /** The words and stems by which a row matches. */
   termsOf(row: number): Work<readonly MatchedTerm[]>;

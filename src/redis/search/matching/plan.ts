@@ -11,14 +11,14 @@ export interface Word {
   readonly kind: 'word';
   readonly term: number;
   readonly rows: RowList;
-  /** Undefined if all occurrences count. */
+  /** The fields in which the word must occur; undefined if any field will do. */
   readonly fields: ByField<boolean> | undefined;
 }
 
 interface Tag {
   readonly kind: 'tag';
   readonly rows: RowList;
-  /** For `DocumentFrequencies`. */
+  /** The tag's cache key in `DocumentFrequencies`. */
   readonly key: string | undefined;
 }
 
@@ -45,7 +45,7 @@ export interface Plan {
   /** About how many rows match, invisible ones included. The cheapest child of an intersection is evaluated first. */
   readonly cost: number;
   weight: number;
-  /** After evaluation, the matching rows among those that were still in question. */
+  /** Set by evaluation: the candidate rows that this node matches. */
   matched: RowList | undefined;
   /** The inverse document frequency of a word or tag, once scores are asked for. */
   idf: number;
@@ -78,5 +78,5 @@ export const emptyNode = (): Plan => nodeOf({ kind: 'union' }, 0);
 
 export const matchedBy = ({ matched }: Plan): RowList => matched ?? NO_ROWS;
 
-/** What a node takes of the heap, with its views and its cursor. */
+/** The heap size of a node, including its array views and its cursor. */
 export const NODE_BYTES = 800;

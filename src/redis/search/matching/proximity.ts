@@ -7,7 +7,7 @@ import type { Occurrences } from '../text/occurrences.ts';
 import { type Cursor, scoredCountOf } from './cursor.ts';
 import type { Traversal } from './traversal.ts';
 
-/** A longer run is sorted by the library, which needs a view of it. */
+/** Longer runs use the built-in sort, which requires allocating a subarray. */
 const INSERTION_SORT_MAX = 48;
 
 export class Proximity {

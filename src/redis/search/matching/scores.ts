@@ -16,7 +16,7 @@ const K1 = Math.fround(1.2);
 const K1_PLUS_ONE = Math.fround(K1 + 1);
 const B = 0.5;
 
-/** Opening a document takes as long as reading so many nodes. */
+/** The cost of opening a document, in units of reading one plan node. */
 const DOCUMENT_EFFORT = 200;
 
 export function* scoresOf(
@@ -51,7 +51,7 @@ export function* scoresOf(
   return scores;
 }
 
-/** These scorers divide by a count of words, and many indexes have no text. */
+/** The TFIDF scorers and BM25STD divide by a word count, so they give 0 in an index without text, which is common. */
 const isAlwaysZero = (scorer: Scorer, { totalLength }: Snapshot): boolean =>
   totalLength === 0 && scorer !== 'BM25' && scorer !== 'DISMAX';
 

@@ -13,13 +13,13 @@ import type { Work } from '../work.ts';
 import type { MatchOptions } from './options.ts';
 import { NODE_BYTES, nodeOf, type Plan, unionNodeOf } from './plan.ts';
 
-/** What a node and those above it say about its words. */
+/** The options for words that a query node sets or inherits from its ancestors. */
 export interface Scope {
   readonly textFields: readonly TextField[] | undefined;
   readonly isVerbatim: boolean;
 }
 
-/** The index keeps the keys of common tags on the heap, so a longer tag gets none. */
+/** The longest tag whose document frequency is cached. Limited because the cache keys are on the heap. */
 const KEY_LENGTH_MAX = 256;
 
 export const isAmong = (field: TextField, fields: readonly TextField[] | undefined): boolean =>

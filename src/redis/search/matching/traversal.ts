@@ -18,7 +18,7 @@ export class Traversal {
     this.snapshot = snapshot;
   }
 
-  /** For effort that grows with the product of a query's and a document's length. */
+  /** Adds effort and enforces the limit. Used for work that grows with query length × document length. */
   spend(effort: number): void {
     this.effort += effort;
     if (this.effort > ROW_EFFORT_MAX)

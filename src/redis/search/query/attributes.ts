@@ -30,7 +30,7 @@ export function readAttributes(reader: QueryReader): Attribute[] {
   return attributes;
 }
 
-/** Knows the attributes that any node may have. */
+/** Converts an attribute that is valid on any node into node options. */
 export function optionsOf(attribute: Attribute): NodeOptions {
   const { name, value } = attribute;
   if (value === '') refuseValue(attribute);

@@ -58,7 +58,7 @@ export class Lexer {
   tokenFrom(from: number): Token | undefined {
     for (let at = from; at < this.#text.length; at += 1) {
       const token = BEGINS_TOKEN[this.#text.charCodeAt(at)] === 1 ? this.#tokenAt(at) : undefined;
-      // An underscore is a letter only beside other letters.
+      // A lone underscore is not a word.
       if (token !== undefined && (token.kind !== 'word' || token.text !== '_')) return token;
     }
     return undefined;

@@ -31,7 +31,7 @@ export const parseQuery = (text: string, context: QueryContext): Query =>
 
 class Parser {
   readonly #reader: QueryReader;
-  /** The clauses about vectors, by the nodes that hold their places. */
+  /** The vector clauses, keyed by their placeholder nodes. */
   readonly #clauses = new Map<Query, VectorClause>();
   #depth = 0;
   /** From dialect 2 on, the operand of `@field:` names no other field. */
@@ -155,7 +155,10 @@ class Parser {
   }
 }
 
-/** As in RediSearch, a list takes in its neighbour even across parentheses, and the list's attributes then cover that neighbour. */
+/**
+ * Appends `child` to a union or intersection of the same kind. As in RediSearch, this happens even across parentheses,
+ * and the list's attributes then apply to the child too.
+ */
 function extended(list: Query, kind: 'union' | 'intersection', child: Query): Part {
   if (list.kind !== kind || list.textFields !== undefined) return undefined;
   // The parser has made this array, and has not yet handed it out.

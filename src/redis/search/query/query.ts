@@ -22,7 +22,7 @@ export interface NodeOptions {
   readonly isVerbatim?: boolean;
 }
 
-/** Texts have no escapes left, except in a `wildcard`. Those of words are in lower case; those of tags are as they were given. */
+/** `text` is unescaped, except in a `wildcard`. Words are in lower case; tags keep their case. */
 export interface Pattern {
   readonly kind: 'term' | 'prefix' | 'suffix' | 'infix' | 'wildcard';
   readonly text: string;
@@ -48,13 +48,13 @@ export interface GeoRadius {
 export interface Tags {
   readonly kind: 'tags';
   readonly field: TagField;
-  /** A document needs one of them. */
+  /** A document must match at least one pattern. */
   readonly patterns: readonly Pattern[];
 }
 
 interface VectorQuery {
   readonly field: VectorField;
-  /** Its length fits the field. */
+  /** The query vector, already checked to have the field's length. */
   readonly vector: Buffer;
   /** The name under which results have their distance. */
   readonly distanceName: string | undefined;

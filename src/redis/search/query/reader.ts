@@ -27,7 +27,7 @@ export class QueryReader {
   readonly #lexer: Lexer;
   #token = tokenOf('end', '', 0, 0);
   #previousEnd = 0;
-  /** At a sign, RediSearch's errors quote the last token that has a text. */
+  /** The last non-empty token text. RediSearch's syntax errors quote it when the error is at punctuation. */
   #lastText = '';
   #tokens = 0;
   #bytes = 0;
@@ -96,7 +96,10 @@ export class QueryReader {
     return this.next();
   }
 
-  /** The comparison operator behind the token that was just taken. Operators are no tokens, since they count only behind a field. */
+  /**
+   * The comparison operator after the token just consumed. Operators are not tokens, since they are valid only after a
+   * field name.
+   */
   operator(): string | undefined {
     OPERATOR.lastIndex = this.#previousEnd;
     return this.isLegacy ? undefined : OPERATOR.exec(this.#text)?.[1];

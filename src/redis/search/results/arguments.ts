@@ -29,12 +29,12 @@ export class Arguments {
     return this.#args.length - this.#at;
   }
 
-  /** The next argument in upper case, without taking it. The text is empty at the end. */
+  /** Peeks at the next argument, in upper case. Empty if no argument is left. */
   get keyword(): string {
     return this.#args[this.#at]?.toString('latin1', 0, WORD_BYTES_MAX).toUpperCase() ?? '';
   }
 
-  /** Takes the next argument if it is this keyword. */
+  /** Consumes the next argument if it is this keyword. */
   accept(keyword: string): boolean {
     if (this.#args[this.#at]?.length !== keyword.length || this.keyword !== keyword) return false;
     this.skip();
@@ -70,7 +70,7 @@ export class Arguments {
     return value;
   }
 
-  /** Takes the next argument if it is a whole number from 0 on. */
+  /** Consumes the next argument if it is a non-negative integer. */
   acceptCount(): number | undefined {
     const value = finiteIn(this.#args[this.#at]);
     if (value === undefined || !Number.isInteger(value) || value < 0 || value > 2 ** 63) return undefined;
@@ -78,7 +78,7 @@ export class Arguments {
     return value;
   }
 
-  /** Takes a count, and so many arguments. */
+  /** Consumes a count, and then that many arguments. */
   list(option: string): Arguments {
     const count = this.integer(option);
     if (count > this.remaining) throw badArguments(option, MISSING);
@@ -86,7 +86,7 @@ export class Arguments {
     return new Arguments(this.#args.slice(this.#at - count, this.#at));
   }
 
-  /** Takes all remaining arguments. */
+  /** Consumes all remaining arguments. */
   texts(): string[] {
     return Array.from({ length: this.remaining }, () => this.text(''));
   }

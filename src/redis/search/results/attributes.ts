@@ -37,7 +37,7 @@ export class AttributeReader {
   readonly #found: Found;
   readonly #isWhole: boolean;
   readonly #attributes: readonly Attribute[];
-  /** The fields that a whole hash leaves out, since they are hidden or come before it. */
+  /** The fields to skip when a whole hash is returned: hidden fields, and those already listed in `#attributes`. */
   readonly #omitted: readonly Buffer[];
   readonly #styles = new KeyMap<FieldStyle, string>();
 
@@ -74,7 +74,7 @@ export class AttributeReader {
       yield;
       document = snapshot.documentOf(row);
     }
-    // The reply takes this memory again.
+    // Released here because `ResultList.add` charges for this memory again.
     snapshot.memory.release(weight);
     if (this.#isWhole) this.#addDocument(list, document);
     return this.#styles.size === 0

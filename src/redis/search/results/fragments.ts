@@ -6,10 +6,10 @@ import { ROWS_PER_STEP, type Work } from '../work.ts';
 import type { Style, Summary } from './highlight-options.ts';
 import { sortedPlaces } from './sorting.ts';
 
-/** Matches that are more words apart belong to different fragments. */
+/** Matches that are more than this many words apart belong to different fragments. */
 const DISTANCE_MAX = 8;
 
-/** The context of a fragment is asked for in words, and measured in bytes. */
+/** The assumed length of a word, for converting a fragment's context from words to bytes. */
 const WORD_BYTES = 6;
 
 interface Range {

@@ -60,7 +60,10 @@ function refuse(option: string): never {
   throw searchError(`Bad arguments for ${option}`);
 }
 
-/** The default style is for the fields of RETURN, or else for those that any option names, or else for all. */
+/**
+ * Resolves the style of each field. The default style applies to the fields of RETURN; without RETURN, to the fields
+ * that any option names; if none are named, to all fields.
+ */
 export function fieldStylesOf(
   options: readonly StyleOption[],
   returned: readonly Property[] | undefined,

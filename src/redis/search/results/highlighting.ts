@@ -16,10 +16,13 @@ import { loaderOf } from './loading.ts';
 
 const WORDS_PER_STEP = 128;
 
-/** A hit, its fragment, and its pieces of the new text. */
+/** The estimated memory per hit, including its fragment and its pieces of the new text. */
 const HIT_BYTES = 256;
 
-/** A text is copied a few times in one step, and long tags could make it longer than a string can be. */
+/**
+ * The size limit of a highlighted text, which is copied a few times without a pause. Long tags could also exceed V8's
+ * maximum string length.
+ */
 const STYLED_BYTES_MAX = 64 << 20;
 
 interface Source {

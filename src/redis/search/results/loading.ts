@@ -13,7 +13,10 @@ import { MultiValue, NULL, type Value } from '../expressions/value.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Arguments } from './arguments.ts';
 
-/** Matches of a path may contain each other, so their text may be far longer than the document, and than a string can be. */
+/**
+ * Limits the total text of a path's matches. Matches may be nested, so the total can far exceed the document, and V8's
+ * maximum string length.
+ */
 const MATCHES_BYTES_MAX = 256 << 20;
 
 const PROPERTIES_MAX = 4096;

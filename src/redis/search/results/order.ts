@@ -11,14 +11,16 @@ import { type Comparison, sortedPlaces } from './sorting.ts';
 
 const KEYS_PER_STEP = 32;
 
-/** From this share of the matches on, sorting reads a text so often that keeping it as a string pays. */
+/**
+ * If at least this fraction of the matches is requested, sort keys are read so often that they are cached as strings.
+ */
 const KEPT_KEYS_SHARE_MIN = 0.01;
 
 type KeyAt = (place: number) => Value | undefined;
 
 export interface Page {
   readonly places: Uint32Array;
-  /** By place, if the request needs them. */
+  /** The score of each match, in the order of `Matches.rows`; undefined if the request needs no scores. */
   readonly scores: Float64Array | undefined;
   readonly sortKeyAt: KeyAt;
 }
@@ -47,7 +49,7 @@ export function distanceAt(distances: Float64Array | undefined, place: number): 
 
 const noKey: KeyAt = () => undefined;
 
-/** With WITHOUTCOUNT, only words are ranked. */
+/** With WITHOUTCOUNT, results are ranked by score only if the query contains words. */
 const hasWords = (query: Query): boolean => 'text' in query || childrenOf(query).some(hasWords);
 
 function byScore(scores: Float64Array | undefined): Comparison {

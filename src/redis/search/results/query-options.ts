@@ -101,7 +101,7 @@ const QUERY_OPTIONS: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ...['EXPLAINSCORE', 'EXPANDER'].map(refused),
 ]);
 
-/** Takes the text of the query, which is the first argument behind the name of the index. */
+/** Consumes the query text, which is the first argument after the index name. */
 export function readQueryText(args: Arguments): QueryOptions {
   if (args.remaining === 0) throw searchError('No query string provided');
   return { text: args.text('query'), flags: new Set(), params: new Map() };
@@ -120,7 +120,7 @@ const readerOf =
 /** Reads the next option if it is a shared one, and says whether it was. */
 export const readQueryOption = readerOf(QUERY_OPTIONS);
 
-/** The same for the options that may also follow a step of FT.AGGREGATE. */
+/** Like `readQueryOption`, but only for the options that may also follow a step of FT.AGGREGATE. */
 export const readGeneralOption = readerOf(GENERAL_OPTIONS);
 
 /** Reads what follows the word LIMIT. */
@@ -230,7 +230,10 @@ function textFieldsNamed({ fields }: Definition, names: readonly string[]): read
   return fields.filter((field): field is TextField => field.kind === 'TEXT' && wanted.has(field.name));
 }
 
-/** The filters join an intersection at the root, since scores depend on the shape of the tree. KNN chooses among what passes them. */
+/**
+ * Adds the filters to the query's root intersection, since scores depend on the shape of the tree. With KNN they are
+ * applied as a pre-filter.
+ */
 function filtered(query: Query, filters: readonly Query[]): Query {
   if (filters.length === 0) return query;
   if (query.kind === 'nearest') {

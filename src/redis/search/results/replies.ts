@@ -27,7 +27,7 @@ import { isArray, MultiValue, replyOf, singleOf, type Value } from '../expressio
 import type { MemoryAccount } from '../memory.ts';
 import { valueOf } from './loading.ts';
 
-/** What an object in a reply takes on the heap. That is more than a frame or a name around it takes in RESP3. */
+/** The heap size of one object in a reply. This also covers the object's framing or name in RESP3. */
 const OBJECT_BYTES = 128;
 
 const ATTRIBUTES = Buffer.from('extra_attributes');
@@ -183,7 +183,7 @@ const pairsOf = (list: readonly Reply[]): Pairs =>
     Array.from({ length: list.length / 2 }, (_, pair) => [list[2 * pair] as Buffer, list[2 * pair + 1]]),
   );
 
-/** For WITHSORTKEYS. The first character tells a number from a string. */
+/** Formats a sort key for WITHSORTKEYS: `#` precedes a number, and `$` a string. */
 export function sortKeyReplyOf(value: Value | undefined): Reply {
   const single = value === undefined ? undefined : singleOf(value);
   if (typeof single === 'number') return bytesOfText(`#${general(single, 17)}`);

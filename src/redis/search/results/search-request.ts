@@ -25,7 +25,7 @@ import {
 
 const LIMIT_PRESET: Limit = { offset: 0, count: 10 };
 
-/** For FILTER, GEOFILTER, HIGHLIGHT and SUMMARIZE together, since each is looked up in the schema. */
+/** The limit on FILTER, GEOFILTER, HIGHLIGHT and SUMMARIZE options together, since each needs a schema look-up. */
 const REPEATED_OPTIONS_MAX = 1024;
 
 export interface SortBy {
@@ -131,7 +131,7 @@ function contentOf(options: SearchOptions, { distanceNames, isMultiValued }: Que
   return {
     properties: properties.filter(({ name }) => !isHidden(definition, name)),
     isWhole: returned === undefined,
-    // Tags and cuts would break the JSON text of a path's matches.
+    // Highlighting or summarizing would corrupt the JSON text of a path's matches.
     styles: isMultiValued && definition.keyType === 'JSON' ? [] : styles,
   };
 }

@@ -11,7 +11,7 @@ import type { SearchRequest } from './search-request.ts';
 
 export { parseSearch, type SearchRequest } from './search-request.ts';
 
-/** A step ends when it has added so much to the reply. */
+/** The search yields each time it has added this many bytes to the reply. */
 const WEIGHT_PER_STEP = 16 * 1024;
 
 interface HeadPart {

@@ -1,4 +1,4 @@
-/** A typed array that grows, and pays for its memory. */
+/** A growable typed array that charges its memory to an account. */
 import type { MemoryAccount } from '../memory.ts';
 
 type Numbers = Uint8Array | Uint32Array | Float32Array | Float64Array;
@@ -6,7 +6,7 @@ type Numbers = Uint8Array | Uint32Array | Float32Array | Float64Array;
 const CAPACITY_MIN = 16;
 
 export class Column<A extends Numbers> {
-  /** Is replaced when the column grows, and may be longer than `length`. */
+  /** The backing array. It is replaced when the column grows, and may be longer than `length`. */
   values: A;
   length = 0;
   readonly #type: new (length: number) => A;
@@ -32,7 +32,7 @@ export class Column<A extends Numbers> {
     this.values[index] = value;
   }
 
-  /** Appends the value until the column is so long. */
+  /** Appends `value` until the column has `length` elements. */
   padTo(length: number, value: number): void {
     if (length <= this.length) return;
     this.reserve(length + 1);
@@ -40,11 +40,11 @@ export class Column<A extends Numbers> {
     this.length = length;
   }
 
-  /** Makes `values` at least so long, for a loop that writes there and sets `length` itself. */
+  /** Grows `values` to at least `capacity`, for a loop that writes to it directly and sets `length` itself. */
   reserve(capacity: number): void {
     const old = this.values;
     if (capacity <= old.length) return;
-    // The factor varies, or all columns of an index would be copied for the same document.
+    // Jitter the growth factor, so that the columns of an index do not all reallocate at the same document.
     const factor = 1.5 + (this.#memory.bytes % 251) / 1000;
     const length = Math.max(capacity, Math.ceil(old.length * factor), CAPACITY_MIN);
     this.#memory.take((length - old.length) * old.BYTES_PER_ELEMENT);

@@ -36,7 +36,7 @@ export class Dictionary {
   /** Copies of the first text of each page but the first. They lie together, and so stay in the processor's cache. */
   readonly #boundTexts: Texts;
   readonly #bounds: number[] = [];
-  /** Has id + 1, or 0. */
+  /** The hash table. Each slot holds an id + 1, or 0 if empty. */
   #cache = new Uint32Array(16);
   /** During a search: how many bytes the text shares with its nearest known neighbours. Comparisons skip those. */
   #sharedBelow = 0;

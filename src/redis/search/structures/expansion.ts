@@ -12,7 +12,7 @@ export interface Expansion {
   readonly isCut: boolean;
 }
 
-/** A step reads so many bytes, where each text counts some more than it has. */
+/** The bytes scanned between two yields. Each text counts as its length plus `BYTES_PER_TEXT`. */
 const BYTES_PER_STEP = 16_384;
 const BYTES_PER_TEXT = 48;
 
@@ -69,7 +69,7 @@ function prefixOf({ kind, text }: Pattern): string {
 function testOf({ kind, text }: Pattern): (candidate: string) => boolean {
   if (kind === 'prefix') return () => true;
   if (kind === 'suffix') return (candidate) => candidate.endsWith(text);
-  // `includes` can take pattern × text.
+  // Avoid `includes`, whose worst case is O(pattern × text).
   if (kind === 'infix') return matcherOf(`*${text.replace(/[*?[\\]/g, '\\$&')}*`);
   const glob = text.replace(/\\[^]|\[/g, (found) => (found === '[' ? '\\[' : found));
   if (!glob.includes('?')) return matcherOf(glob);

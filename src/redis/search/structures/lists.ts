@@ -74,7 +74,7 @@ export class Lists {
 
   #moveToOwnChunk(list: number, length: number): void {
     const isOwn = length > SHARED_LENGTH_MAX;
-    // The factor varies, or the lists of all frequent words would be copied for the same document.
+    // Jitter the growth factor, so that the lists of frequent words do not all reallocate at the same document.
     const target = this.#allocate(Math.ceil(length * (1.5 + (this.#memory.bytes % 251) / 1000)));
     target.set(this.of(list));
     if (isOwn) this.#memory.release(length * VALUE_BYTES + ARRAY_BYTES);

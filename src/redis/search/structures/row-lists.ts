@@ -4,17 +4,19 @@ import { ROWS_PER_STEP, type Work } from '../work.ts';
 
 export const NO_ROWS: RowList = new Uint32Array(0);
 
-/** So many rows are sorted in one step. More are put in order by a bitmap. */
+/** Up to this many rows are sorted directly, in one step. More are ordered with a bitmap. */
 const SORTED_ROWS_MAX = 2048;
-/** Beginning with a list takes as long as so many rows do. */
+/** The fixed cost of each list, in rows. */
 const ROWS_PER_LIST = 16;
 
 export type Scope = Pick<VisibleRows, 'memory' | 'visible' | 'end' | 'count'>;
 
-/** Writes those of a step's rows that stay to the start of the target, and returns their number. */
+/** Copies the rows that pass the filter to the start of `target`, and returns their number. */
 export type RowFilter = (rows: RowList, target: Uint32Array) => number;
 
-/** The first position from `from` on whose row is not below this one. The cost is the logarithm of the distance. */
+/**
+ * The first position at or after `from` whose row is at least `row`. A galloping search: logarithmic in the distance.
+ */
 export function seek(rows: RowList, row: number, from: number): number {
   let low = from;
   let high = from;
@@ -35,7 +37,7 @@ export function allRows(snapshot: Scope): Work<RowList> {
   return rowsOfBits(snapshot.visible.subarray(0, wordsFor(snapshot)), snapshot.count, snapshot);
 }
 
-/** The rows that are also in `among`, or without it the visible ones. */
+/** The rows that are also in `among`. If `among` is undefined, the rows that are visible. */
 export function* restricted(rows: RowList, among: RowList | undefined, snapshot: Scope): Work<RowList> {
   if (among !== undefined) {
     const [few, many] = rows.length < among.length ? [rows, among] : [among, rows];

@@ -9,7 +9,7 @@ import { isAscii } from './case.ts';
 
 /** A word of more characters finds nothing, as in RediSearch. */
 const LENGTH_MAX = 100;
-/** These bytes have more characters than any term that matches. */
+/** Only this many bytes of a term are compared. No term this long can match. */
 const COMPARED_BYTES_MAX = 512;
 const TERMS_PER_STEP = 64;
 
@@ -39,7 +39,7 @@ class DistanceTable {
     for (let column = 0; column <= word.length; column++) this.#cells[column] = column;
   }
 
-  /** Whether the term is near enough, or else a prefix of it with which no term is. */
+  /** Returns whether the term is within the distance, or a prefix of the term if no term with that prefix can be. */
   compare(term: string): boolean | string {
     const characters = charactersOf(term);
     const prefix = this.#prefix;

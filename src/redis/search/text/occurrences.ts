@@ -13,7 +13,7 @@ const FIELD_MASK = (1 << FIELD_BITS) - 1;
 /** All later words of a document share this position. */
 const POSITION_MAX = 2 ** (30 - FIELD_BITS) - 1;
 
-/** Frequencies and lengths stop here. RediSearch has as many bits for them. */
+/** The cap on term frequencies and document lengths: 24 bits, as in RediSearch. */
 export const FREQUENCY_MAX = 2 ** 24 - 1;
 
 const FREQUENCY = 1;
@@ -40,7 +40,7 @@ export class Occurrences {
     this.#store = new Column(Uint32Array, memory);
   }
 
-  /** Returns an empty posting with room for so many occurrences. */
+  /** Returns an empty posting with room for `count` occurrences. */
   reserve(count: number): number {
     const at = this.#store.length;
     this.#store.set(at + HEADER + count - 1, 0);

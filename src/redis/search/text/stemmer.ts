@@ -2,13 +2,13 @@
 import { transformed } from './case.ts';
 import { type Snowball, snowballOf } from './snowball.ts';
 
-/** A document's word of fewer bytes is indexed without its stem. The words of queries are stemmed at any length. */
+/** A shorter word in a document is indexed without its stem. Words in queries are stemmed at any length. */
 export const STEMMED_LENGTH_MIN = 4;
 
 /** A longer word is its own stem, because some stemmers take quadratic time. */
 const STEMMED_LENGTH_MAX = 256;
 
-/** Takes a word in lower case, and about ten microseconds. */
+/** Returns the stem of a lower-case word. A call costs about ten microseconds. */
 export type Stemmer = (word: string) => string;
 
 /** The library is loaded for the first word that needs it. */

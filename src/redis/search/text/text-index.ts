@@ -1,6 +1,6 @@
 /**
- * The inverted index of all TEXT fields: for each term a list of rows, and beside it a list of postings (`occurrences.ts`).
- * Positions run on from one field to the next, and stop words have none.
+ * The inverted index of all TEXT fields: for each term, a list of rows and a parallel list of postings
+ * (`occurrences.ts`). Positions continue from one field to the next, and stop words take no position.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import type { Definition, TextField } from '../definition/definition.ts';
@@ -26,7 +26,7 @@ export interface FieldText {
   readonly values: readonly Buffer[];
 }
 
-/** So many positions are left free between the values of a JSON array, so that no phrase spans two of them. */
+/** The gap in positions between the values of a JSON array, so that no phrase spans two values. */
 const VALUE_GAP = 99;
 
 const STEM_WEIGHT = 0.2;
@@ -54,7 +54,10 @@ export class TextIndex {
   readonly #tokens: Column<Uint32Array>;
   #tokensEnd = 0;
   #position = 0;
-  /** For each term of that row, twice its count at first, and its stored posting later. Between rows all are 0. */
+  /**
+   * Scratch space per term while a row is added: first twice the term's count, later its posting. All zero between
+   * rows.
+   */
   readonly #pending: Column<Uint32Array>;
 
   constructor(definition: Definition, memory: MemoryAccount) {

@@ -17,7 +17,7 @@ const STEM = 3;
 
 export interface Stems {
   readonly stemmer: Stemmer;
-  /** For each word, one more than the id of its stem, or than its own id if the two are equal. 0: not stemmed yet. */
+  /** For each word id: the id of its stem + 1, or its own id + 1 if the word is its own stem. 0: not stemmed yet. */
   readonly ids: Column<Uint32Array>;
 }
 

@@ -19,7 +19,10 @@ export interface Page {
   readonly figures: Column<Float64Array>;
 }
 
-/** The figures of a vector begin with its `Rounding`. The error is infinite if there are no bounds, and NaN if an element is NaN. */
+/**
+ * Offsets of the numbers (*figures*) kept per vector; the first three are its `Rounding`. ERROR is infinite if
+ * distances cannot be bounded, and NaN if an element is NaN.
+ */
 export const STEP = 0;
 export const LENGTH = 1;
 export const ERROR = 2;
@@ -31,7 +34,7 @@ export const CODE_MAX = 127;
 /** Exceeds the relative error of all arithmetic with doubles on one vector. */
 export const DOUBLE_ERROR = 1e-11;
 
-/** Fewer signs tell too little about a distance. */
+/** With fewer dimensions, sign bits estimate a distance too poorly. */
 const BITS_DIMENSIONS_MIN = 256;
 const CENTRE_SAMPLES = 128;
 /** A centre leaves out the vectors whose squared length is above this multiple of the median. */
@@ -88,7 +91,7 @@ export class Codes {
     return [step, length, error + DOUBLE_ERROR * Math.sqrt(square), product];
   }
 
-  /** The centre follows the data whenever the index has doubled. A query is encoded once for each centre. */
+  /** The centre is recomputed only when the index has doubled, since a query is encoded once for each centre. */
   #addPage(): void {
     const { length } = this.#pages;
     const hasDoubled = (length & (length - 1)) === 0;
@@ -100,10 +103,13 @@ export class Codes {
     });
   }
 
-  /** One huge vector would move a plain mean far from all others, and leave their bytes without information. */
+  /**
+   * The mean of a sample without outliers. One huge vector would pull a plain mean far from all others, and their byte
+   * codes would lose all precision.
+   */
   #newCentre(): Float64Array {
     const length = Math.min(CENTRE_SAMPLES, this.vectorsPerPage, this.#count);
-    // Steps of an irrational share do not fall in with any period of the data.
+    // An irrational stride keeps the sample from aligning with any period in the data.
     const samples = Array.from({ length }, (_, at) =>
       this.#decode(Math.floor(((at * Math.SQRT2) % 1) * this.#count)),
     );

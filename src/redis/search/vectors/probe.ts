@@ -20,14 +20,18 @@ import { dotOf } from './distance.ts';
 import { differingBits, dotProducts } from './loops.ts';
 import { addMultiple, isBounded, quantize, type Rounding, writeSigns } from './quantization.ts';
 
-/** The room for one page's results, beside its places. Both bounds are infinite for a distance that is known to be NaN. */
+/**
+ * Output buffers for one page, parallel to `places`. Both bounds are infinite for a distance that is known to be NaN.
+ */
 export interface Bounds {
   readonly sums: Int32Array;
   readonly lower: Float64Array;
   readonly upper: Float64Array;
 }
 
-/** Exact distances are computed with 32-bit floats. These exceed their relative error, and what they lose by underflow. */
+/**
+ * Upper bounds on the relative error and the underflow of the 32-bit floats with which exact distances are computed.
+ */
 const FLOAT_ERROR = 2e-6;
 const UNDERFLOW = 1e-40;
 
@@ -110,7 +114,7 @@ export class Probe {
     }
   }
 
-  /** Gives each estimate as both bounds. */
+  /** Estimates distances from the sign bits, and writes each estimate as both the lower and the upper bound. */
   estimateByBits(page: Page, places: Uint32Array, bounds: Bounds): void {
     const { sums, lower, upper } = bounds;
     const { constant, productFactor, factor } = this.#terms;

@@ -1,4 +1,4 @@
-/** Reads the vectors of one field from documents, with RediSearch's words for those that cannot be indexed. */
+/** Reads the vectors of one field from documents. Invalid vectors get RediSearch's error messages. */
 import {
   childAt,
   countOf,
@@ -30,7 +30,7 @@ export class VectorReader {
     this.#field = field;
   }
 
-  /** Gives undefined if the document lacks the field, and a text if its value cannot be indexed. */
+  /** Returns undefined if the document lacks the field, and an error message if the value cannot be indexed. */
   read(document: SearchDocument): Vectors | undefined | string {
     if (document.kind === 'JSON') return this.#readJson(document);
     const blob = document.get(this.#field.identifier);

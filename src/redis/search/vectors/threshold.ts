@@ -3,13 +3,16 @@ import type { MemoryAccount } from '../memory.ts';
 
 export interface Threshold {
   readonly value: number;
-  /** Notes that one more row is at most so far away. */
+  /** Records an upper bound on the distance of one more row. */
   offer(distance: number): void;
 }
 
 export const fixedThreshold = (value: number): Threshold => ({ value, offer: () => undefined });
 
-/** The largest of the `count` smallest distances, which are kept in a heap. The value is infinite until there are so many. */
+/**
+ * The largest of the `count` smallest distances, which are kept in a heap. Infinite until `count` distances have been
+ * offered.
+ */
 export class KthSmallest implements Threshold {
   value = Infinity;
   readonly #heap: Float64Array;

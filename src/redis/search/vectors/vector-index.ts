@@ -26,12 +26,15 @@ export type { Distances, Vectors };
 
 export type VectorScope = Pick<VisibleRows, 'memory' | 'visible' | 'end' | 'documentOf'>;
 
-/** Bits are used from so many vectors on, counted after the filter. */
+/** The minimum number of vectors, after the filter, for which candidates are preselected by their sign bits. */
 const BITS_VECTORS_MIN = 50_000;
-/** Bits choose this share of the rows for the ten nearest, and never fewer rows than this for each one that is asked for. */
+/**
+ * The preselection keeps this fraction of the rows for K = 10, and at least `CHOSEN_PER_RESULT_MIN` rows per requested
+ * result.
+ */
 const SHARE_FOR_TEN = 0.02;
 const CHOSEN_PER_RESULT_MIN = 20;
-/** Beyond this share, bits save no time. */
+/** A preselection that keeps more than this fraction of the rows saves no time. */
 const SHARE_MAX = 0.2;
 
 const COPIES_PER_STEP = 512;
@@ -52,7 +55,7 @@ export class VectorIndex {
     this.#checksums = new Column(Uint32Array, memory);
   }
 
-  /** Gives undefined if the document lacks the field, and a text if its value cannot be indexed. */
+  /** Returns undefined if the document lacks the field, and an error message if the value cannot be indexed. */
   read(document: SearchDocument): Vectors | undefined | string {
     return this.#reader.read(document);
   }

@@ -8,10 +8,10 @@ import type { Resources } from '../stage.ts';
 import { checkListLength, type Reducer } from './reducer.ts';
 import { count } from './statistics.ts';
 
-/** V8 gives an array room for 17 elements with its first. */
+/** The memory of a new list: V8 reserves room for 17 elements on the first insert. */
 const LIST_BYTES = 200;
 
-/** A list of values for each group, whose memory is paid for. */
+/** A list of values for each group, charged to the query's memory account. */
 class GroupLists<Element extends Value> {
   readonly all: Element[][] = [];
   readonly #resources: Resources;
@@ -37,7 +37,7 @@ class GroupLists<Element extends Value> {
   }
 }
 
-/** The test says whether a group has a value for the first time. */
+/** Returns a function that says whether a value is new to a group. */
 function noveltyTest(resources: Resources): (group: number, value: Value) => boolean {
   const values = new Numbering(resources);
   const pairs = new Numbering(resources);

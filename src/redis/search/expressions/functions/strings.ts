@@ -5,10 +5,10 @@ import { EvaluationError } from '../evaluation-error.ts';
 import { NULL, textOf, type Value } from '../value.ts';
 import { type Builtin, checkCount, integerAt, onlyArgument, stringAt } from './arguments.ts';
 
-/** RediSearch's `split` drops the parts beyond these. */
+/** RediSearch's `split` drops any parts beyond this number. */
 const PARTS_MAX = 1024;
 
-/** V8 copies a shorter slice. A longer one keeps the whole string alive. */
+/** From this length on, a V8 string slice keeps the whole string alive. Shorter slices are copied. */
 const SHARED_LENGTH_MIN = 13;
 
 export const STRING_FUNCTIONS: Readonly<Record<string, Builtin>> = {
@@ -54,7 +54,7 @@ function withOtherCase(text: string, firstLetter: 'a' | 'A'): string {
   return bytes.toString('latin1');
 }
 
-/** A part that is kept must take no more memory than its length says. */
+/** Returns a copy of a substring, so that it does not keep the whole text in memory. */
 function partOf(text: string, from: number, to: number): string {
   const part = text.slice(from, to);
   return part.length < SHARED_LENGTH_MIN ? part : Buffer.from(part, 'latin1').toString('latin1');

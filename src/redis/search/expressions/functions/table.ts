@@ -4,7 +4,7 @@ import { DATE_FUNCTIONS } from './dates.ts';
 import { NUMBER_FUNCTIONS } from './numbers.ts';
 import { STRING_FUNCTIONS } from './strings.ts';
 
-/** Only a property can lack a value, and the evaluation answers for that itself. */
+/** Always true: only a property can be missing, and `../evaluation.ts` handles `exists(@property)` itself. */
 const exists: Builtin = (args) => {
   checkCount('exists', args, 1);
   return 1;
