@@ -51,7 +51,10 @@ class Load {
   #taken = 0;
   /** The value in several lines that is being read, and the number of its next part. */
   #open: { readonly name: Key; readonly next: number } | undefined;
-  /** The lines at which values began that have not ended. After a failover, an export begins such a value again. */
+  /**
+   * The first line number of each unfinished multi-line value. After a failover, an export restarts such a value from
+   * its first part.
+   */
   readonly #unfinished = new Map<Key, number>();
 
   constructor(context: Context, source: Source) {

@@ -1,4 +1,7 @@
-/** One stream of records, from a source into a sink. A large value is several records, of which all but the last say that it goes on. */
+/**
+ * One stream of records, from a source into a sink. A large value is split into several records; all but the last have
+ * `goesOn`.
+ */
 import { RefusedError } from '../client/errors.ts';
 import type { KeyRecord } from '../common/key-record.ts';
 import { isKnown } from '../redis/types/collection.ts';

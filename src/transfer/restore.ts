@@ -44,7 +44,7 @@ import { isIndex } from './indexes/differences.ts';
 export interface RestoreOptions {
   /** What to do with existing keys. If undefined, the cluster must be empty. */
   readonly merge: 'keep' | 'replace' | undefined;
-  /** Whether to leave out what cannot be stored, and to take a dump that lacks something. Otherwise that is a reason to stop. */
+  /** Whether to skip what cannot be stored, and to accept an incomplete dump. Otherwise either stops the restore. */
   readonly isPartly: boolean;
   readonly isStringsOnly: boolean;
   /** A pattern of the keys to restore, as in KEYS. By default, all keys. */
@@ -96,9 +96,9 @@ export class Restore {
   readonly #features = new Map<Feature, boolean>();
   /** The reader of the latest pass over the dump. */
   #reader = newReader();
-  /** Collections of which only a late part shows that they cannot be stored. So not even their first part is written. */
+  /** The multi-part collections that the check found unstorable in a later part. None of their parts is written. */
   readonly #unfitLarge = new Set<string>();
-  /** Whether the first part of what is being read was taken. */
+  /** Whether the first part of the current value was passed to the loader. */
   #isTaken = false;
   /** The dump's users, which are added after all keys. */
   #users: Buffer | undefined;
@@ -130,7 +130,7 @@ export class Restore {
     const loader = new Loader(this.#context, options.merge === 'keep');
     await this.#write(options, loader);
     const isDone = await this.#report(loader, report);
-    // Users come last, so that none of them meets half of the data.
+    // Users are added last, so that they cannot log in and see a partial restore.
     if (isDone && this.#users !== undefined) await addUsers(this.#context, this.#users);
     return isDone;
   }
@@ -154,7 +154,7 @@ export class Restore {
   /** Why nothing can be restored; undefined if all is well. */
   async #obstacle(options: RestoreOptions): Promise<string | undefined> {
     if (options.merge !== undefined) return this.#check(options);
-    // The quick question comes first, because the check of a large file takes a while.
+    // Test for existing keys first: that is quick, whereas checking a large file takes a while.
     if (await hasKeys(this.#context)) return NOT_EMPTY;
     const complaint = await this.#check(options);
     if (complaint !== undefined) return complaint;

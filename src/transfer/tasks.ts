@@ -10,7 +10,7 @@ export type Task<Result> = (signal: AbortSignal) => Promise<Result>;
 /** A controller that also aborts with any of these signals. Aborting the controller removes its listeners from them. */
 export function controllerWithin(...signals: readonly AbortSignal[]): AbortController {
   const controller = new AbortController();
-  // Each master of a Redis Cluster has some listeners.
+  // No listener limit: the number of listeners grows with the masters of a Redis Cluster.
   setMaxListeners(0, controller.signal);
   for (const signal of signals) {
     if (signal.aborted) controller.abort();

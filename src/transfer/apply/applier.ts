@@ -108,7 +108,7 @@ export class Applier {
     return this.#stale.size;
   }
 
-  /** Runs until the signal aborts, or it cannot go on. Rejects only with what the spool throws, or with a bug. */
+  /** Runs until the signal aborts or the applier cannot continue. Rejects only on an error from the spool, or a bug. */
   async run(signal: AbortSignal): Promise<ApplyEnd> {
     const stop = (): void => this.#halt.abort(STOPPED);
     signal.addEventListener('abort', stop);

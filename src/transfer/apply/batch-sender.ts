@@ -1,4 +1,7 @@
-/** Sends the batches that are due, and lets the reader of the spool wait for their answers. It knows neither dump nor stream. */
+/**
+ * Sends the batches that are due, and lets the spool's reader wait for their replies. Used for both the dump and the
+ * stream.
+ */
 import { invariant, unreachable } from '../../common/invariant.ts';
 import type { MoveApi } from '../cluster/move-api.ts';
 import { Changes } from '../changes.ts';

@@ -45,7 +45,7 @@ export class BatchWriter<Origin extends object> {
       id,
       source,
       signal: failure.signal,
-      // Only a replication stream sends empty batches by the clock.
+      // The clock only schedules empty batches, which only a replication stream needs.
       nowMs: () => 0,
       isHeld: () => false,
       onAnswer: () => this.#forgetCommitted(),

@@ -36,7 +36,10 @@ export interface QueueLimits {
   readonly bytesMax: number;
   /** The maximum number of batches in flight. The other partitions accumulate larger batches meanwhile. */
   readonly batchesMax: number;
-  /** The memory for all that was read since the oldest command that is not committed. Commands share buffers, so any of it may be held. */
+  /**
+   * The memory limit for everything read since the oldest uncommitted command. Commands share buffers, so even
+   * committed ones may stay in memory.
+   */
   readonly windowBytes: number;
 }
 
@@ -49,13 +52,16 @@ const COMMAND_BYTES = 160;
  */
 const IDLE_MS_PER_PARTITION = 4;
 
-/** Twice what a slave takes in one write. */
+/** Twice the size that a slave accepts in one write. */
 const TRANSACTION_BYTES_MAX = 512 << 20;
 
 const MIB = 1 << 20;
 const WINDOW_BYTES_MAX = 32 << 20;
 
-/** Few partitions need few commands in reserve, and what is held for a short time costs the garbage collector less. */
+/**
+ * Fewer partitions get a smaller window: they need less read-ahead, and short-lived objects are cheaper to
+ * garbage-collect.
+ */
 export const limitsFor = (partitions: number, sources: number): QueueLimits => ({
   commandsMax: 1_000,
   bytesMax: MIB,

@@ -44,7 +44,7 @@ export class StaleKeys {
     return [...this.#keys.keys()];
   }
 
-  /** No stale key lacks what the source did up to this offset. */
+  /** The target has all writes to the stale keys up to this offset. */
   get since(): number {
     return this.#since;
   }

@@ -17,7 +17,9 @@ import type { SpoolReader } from './spool-reader.ts';
 /** The pause between rounds, so that many writes to a busy key need only one copy. */
 const REST_MS = 100;
 
-/** What the applier needs of the source itself. Each call goes on through broken links, until its signal aborts. */
+/**
+ * The applier's direct requests to the source. Each call retries across broken connections, until its signal aborts.
+ */
 export interface KeyCopier {
   /** Asks the source for the keys of a command that Piazza does not know. Empty if the source does not say. */
   keysOf(args: readonly Buffer[], signal: AbortSignal): Promise<readonly Key[]>;

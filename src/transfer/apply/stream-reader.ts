@@ -62,7 +62,7 @@ const LIMITS = {
 
 const FLUSHING = new Set(['flushall', 'flushdb']);
 
-/** How Redis and Valkey replicate that keys come to a master of a cluster, or leave it. */
+/** The commands by which Redis and Valkey replicate key migrations between the masters of a cluster. */
 const MIGRATING = new Set(['restore-asking', 'trimslots', 'cluster']);
 
 /**
@@ -223,7 +223,7 @@ export class StreamReader {
     }
   }
 
-  /** What is left of a command without the stale keys. */
+  /** Routes the part of a command that involves no stale key. */
   #routesBesideStale(command: Part): Routes | string {
     const stale = this.#stale;
     const { partitions, isSkipped } = this.#routing;

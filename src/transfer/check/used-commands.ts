@@ -8,7 +8,7 @@ import type { CheckFinding, SourceFacts } from './finding.ts';
 
 const PREFIX = 'cmdstat_';
 
-/** Replicas and moves send these. */
+/** Commands that replicas and moves send, rather than applications. */
 const NOT_OF_APPLICATIONS = new Set([
   'psync',
   'sync',

@@ -3,7 +3,7 @@ import { PiazzaError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 import { infoFieldsIn } from '../remote/server.ts';
 
-/** INFO has what slaves have reported, every two seconds, and a standby hears that up to two seconds later. */
+/** How far INFO can lag: slaves report every two seconds, and a standby gets the reports up to two seconds later. */
 const REPORT_MS = 4_500;
 
 interface Info {
@@ -29,7 +29,10 @@ const isCache = (info: Info): boolean =>
 
 const mayBeCache = (info: Info): boolean => info.failure !== undefined || isCache(info);
 
-/** Warns if keys were evicted during a load that is done, or are about to be, or if that cannot be told. */
+/**
+ * Runs `load`. If it completes, warns if keys were evicted, are about to be, or if INFO failed and eviction cannot be
+ * ruled out.
+ */
 export async function watchingEviction(
   context: Context,
   load: () => Promise<boolean>,

@@ -197,7 +197,10 @@ export class MoveApi {
     }
   }
 
-  /** Does `FUNCTION LOAD`, `DELETE`, `FLUSH` or `RESTORE`; `words` follow `FUNCTION`. It may be done twice, so say `REPLACE`. */
+  /**
+   * Runs `FUNCTION LOAD`, `DELETE`, `FLUSH` or `RESTORE`; `words` follow `FUNCTION`. A retry may run the command twice,
+   * so pass `REPLACE`.
+   */
   async changeFunctions(id: string, words: Words): Promise<void> {
     await this.#ask(['MOVE', 'FUNCTION', id, ...words]);
   }
@@ -246,7 +249,7 @@ export class MoveApi {
     });
   }
 
-  /** Orders a step of the move, and returns when it is in effect on all servers. */
+  /** Sends the admin command for a step of the move, and returns when the step is in effect on all servers. */
   async #order(change: MoveChange): Promise<Move> {
     const { step, id, previous } = change;
     const words = ['MOVE', step.toUpperCase(), id, ...(previous === undefined ? [] : [previous])];
@@ -256,7 +259,7 @@ export class MoveApi {
       // If the step is still allowed, the error means that the leader has changed, or a server did not confirm in time.
       async (error) => isPassing(error) || (error.code === 'ERR' && (await isAllowed())),
     );
-    // Another order may have followed at once.
+    // The reply may already show the effect of a later step.
     const now = moveAfter(moveIn(reply), change);
     if (typeof now === 'string') throw new RefusedError('ERR', now);
     return now;

@@ -3,7 +3,7 @@
  *
  *     compare ── PUBLISH piazza:move:catch-up token ──► the move catches up ── PUBLISH piazza:move:caught-up token ──► compare
  *
- * Messages can be lost, so the question is repeated until it is answered, or nobody hears it any more.
+ * Messages can be lost, so `compare` repeats its request until the move answers, or the channel has no subscriber.
  */
 import { randomUUID } from 'node:crypto';
 
@@ -16,10 +16,12 @@ import { inScope } from '../tasks.ts';
 const QUESTIONS = 'piazza:move:catch-up';
 const ANSWERS = 'piazza:move:caught-up';
 
-/** The pause before repeating a question, or reopening a broken subscription. */
+/** The pause before repeating a catch-up request, or reopening a broken subscription. */
 const PAUSE_MS = 1_000;
 
-/** Questions beyond this limit are dropped, and answered when they are repeated. */
+/**
+ * The maximum number of pending catch-up requests. Further requests are dropped, and answered when they are repeated.
+ */
 const OPEN_QUESTIONS_MAX = 16;
 
 /**
@@ -48,7 +50,7 @@ export async function serveBarriers(
   }
 }
 
-/** The move reports its own trouble, and `compare` asks again. */
+/** Ignores a `PiazzaError`: the move reports its own failures, and `compare` repeats its request. */
 function leaveToRepetition(error: unknown): void {
   if (!(error instanceof PiazzaError)) throw error;
 }

@@ -1,6 +1,7 @@
 /**
- * Compares all keys of two stores. The other side is scanned, and each key is read at both; then this one is scanned for keys that the
- * other lacks. Keys that seem to differ are collected, and judged together (`sides.ts`).
+ * Compares all keys of two stores. First the other store is scanned, and each key is read from both. Then this cluster
+ * is scanned for keys that the other store lacks. Keys that seem to differ are collected, and rechecked together
+ * (`sides.ts`).
  */
 import { randomBytes } from 'node:crypto';
 
@@ -11,7 +12,7 @@ import type { Store } from '../remote/store.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { type Difference, type SidesDeps, Sides } from './sides.ts';
 
-/** At these limits the scan pauses to judge the suspect keys. Each judgement waits for the move to catch up. */
+/** At these limits the scan pauses to recheck the suspect keys. Each recheck waits for the move to catch up. */
 const SUSPECTS_MAX = 10_000;
 const SUSPECT_BYTES_MAX = 16 << 20;
 
@@ -58,7 +59,7 @@ export class Comparison {
     for (const store of [here, there]) if (store.isPiazza) await expectAllKeys(store);
     const counts = (await Promise.all([here.counts(), there.counts()])).flatMap((side) => [...side]);
     this.#inAll = counts.reduce((sum, [, { keys }]) => sum + keys, 0);
-    // Whatever the counts say, database 0 is looked at.
+    // Always compare database 0, even if it is reported as empty.
     const numbers = new Set([0, ...counts.map(([number]) => number)]);
     for (const number of [...numbers].sort((one, other) => one - other)) await this.#compare(number);
     return {

@@ -1,4 +1,4 @@
-/** Compares the numbers of keys at a cut-over. Writers stand still, but keys go on expiring at the source. */
+/** Compares the key counts at a cut-over. Writers are stopped, but keys keep expiring at the source. */
 import { counted } from '../../common/text/amounts.ts';
 
 export interface Counts {

@@ -31,13 +31,16 @@ export interface SampleOptions {
   readonly direction: 'in' | 'out';
   /** Patterns of keys that were left out, as in KEYS. */
   readonly skip: readonly string[];
-  /** Resolves when all that the source has done before the call is at the target: keys go on expiring while writers stand still. */
+  /**
+   * Resolves when all of the source's changes before the call have reached the target. Needed because keys keep
+   * expiring while writers are stopped.
+   */
   readonly catchUp: () => Promise<void>;
   /** Whether the target may count keys that have expired, and that the source has removed. */
   readonly mayKeepExpired?: boolean;
 }
 
-/** One line for each difference, and none if all is well. Writers must stand still. `context.call.signal` ends it. */
+/** Returns one line for each difference. Writers must be stopped. `context.call.signal` aborts the comparison. */
 export function sampleDifferences(context: Context, options: SampleOptions): Promise<readonly string[]> {
   return inScope(context.call.signal, async (signal) => {
     const [here, there] = await Promise.all([
@@ -132,7 +135,7 @@ async function randomKeys({ servers }: Database, count: number): Promise<readonl
   return replies.filter((name) => Buffer.isBuffer(name)).map(keyOf);
 }
 
-/** RANDOMKEY is slow at a Piazza, and the number of a slot is a cursor there. */
+/** Samples a Piazza, where RANDOMKEY is slow, by using random slot numbers as SCAN cursors. */
 async function keysOfRandomSlots({ first }: Database, count: number): Promise<readonly Key[]> {
   const scan = (): Promise<Reply> => first.demand(['SCAN', `${randomInt(SLOTS)}`, 'COUNT', `${RUN_KEYS}`]);
   const replies = await Promise.all(Array.from({ length: Math.ceil(count / RUN_KEYS) }, scan));

@@ -5,7 +5,7 @@
  *                                  neither side has changed the key meanwhile ─► it differs
  *                                  otherwise ─► once more, and in the end it is counted as changing
  *
- * A key can change and change back between two readings. Where a store reports changes, that shows, too.
+ * A key can change and change back between two readings. Client tracking detects this, if the store allows it.
  */
 import type { Key } from '../../common/ids.ts';
 import { KeyMap } from '../../common/util/key-map.ts';

@@ -39,7 +39,7 @@ interface KeptEnd extends Made {
 export class BackupOutput implements RecordSink {
   readonly #sink: Sink;
   readonly #deps: OutputDeps;
-  /** The value whose parts are coming. */
+  /** The large value that is currently being received in parts. */
   #large: { readonly writer: PartsWriter; readonly parts: KeptParts } | undefined;
   #writer: DumpWriter;
   #mark: KeptEnd;
@@ -95,7 +95,7 @@ export class BackupOutput implements RecordSink {
     if (this.#keys > 0) await this.#write();
   }
 
-  /** Forgets what was added since `keep`. @throws RefusedError if a pipe has some of it. */
+  /** Rolls back what was added since `keep`. @throws RefusedError if some of that was already written to a pipe. */
   async takeBack(): Promise<void> {
     const { keys, bytes, writer } = this.#mark;
     await this.close();

@@ -21,7 +21,7 @@ export const isOnIndex = (name: string): boolean => NAME.test(name);
 export interface IndexRouting {
   readonly partitions: number;
   readonly isIndexSkipped: IsSkipped;
-  /** Ends the message about an index that Piazza cannot hold. */
+  /** The advice appended to the error about an index that Piazza cannot hold. */
   readonly advice: string;
 }
 

@@ -23,7 +23,7 @@ type Items = readonly CatalogItem[];
 
 const NO_INDEX = /unknown index|no such index|not found/i;
 
-/** Whether this error is that of a server without search, such as a ring. */
+/** Whether the error means that the server has no search, like a Piazza with several partitions. */
 export const lacksSearch = (error: string): boolean =>
   /(unknown|unsupported) command|not (available|supported)|search needs all keys/i.test(error);
 

@@ -12,7 +12,7 @@ import { partitionOfKey } from '../../common/slot.ts';
 
 /** A key of a file. */
 export interface Item extends KeyRecord {
-  /** Whether some of this collection was in the item before. */
+  /** Whether this item continues the collection of the previous item. */
   readonly isRest?: boolean;
   /** The item's line number, if the file has lines. */
   readonly line?: number | undefined;
@@ -69,7 +69,7 @@ export class Batches {
     return batch?.has(name) === true ? this.#take(place, batch) : undefined;
   }
 
-  /** Whether no more should be gathered before all is taken. */
+  /** Whether the caller should call `takeAll` before adding more. */
   get isFull(): boolean {
     return this.#count >= ITEMS_MAX;
   }

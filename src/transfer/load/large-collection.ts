@@ -95,7 +95,10 @@ export class LargeCollection {
     this.#beside = keyBeside(key, randomBytes(8).toString('hex'));
   }
 
-  /** To be called for each part in turn, when the one before is stored. Gives undefined if the key was there, and was kept. */
+  /**
+   * Stores the next part; the previous call must have finished. The last part resolves with undefined if the key
+   * already existed and was kept.
+   */
   async add(record: KeyRecord): Promise<Reply> {
     const { send, keeps } = this.#to;
     this.#isKept ??= keeps && (await send(['EXISTS', this.#key])) === 1;
@@ -108,7 +111,10 @@ export class LargeCollection {
     return record.goesOn === true ? OK : this.#finish(type, record.expiresAtMs);
   }
 
-  /** Stores a collection of one record. If a step is refused, or an element is gone by the end, the result is that of `instead`. */
+  /**
+   * Stores a single-record collection in steps. Falls back to `instead` if a step is refused, or an element is missing
+   * at the end.
+   */
   async addWhole(record: KeyRecord, instead: () => Promise<Reply>): Promise<Reply> {
     const clear = (): Promise<Reply> => this.#to.send(['DEL', this.#beside]);
     let mayClear = false;

@@ -36,7 +36,7 @@ interface Way {
   readonly mover: Mover & Pick<SampleOptions, 'mayKeepExpired'>;
   readonly writeDetector: WriteDetector;
   masters(): Promise<readonly Server[]>;
-  /** Lines for after the cut-over. */
+  /** Messages to print after the cut-over. */
   notes(): readonly string[];
 }
 

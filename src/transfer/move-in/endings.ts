@@ -1,4 +1,4 @@
-/** How a move in ends other than by a cut-over, and what is said after one. */
+/** Giving up a move in, and the messages printed after a cut-over. */
 import { formatAddress } from '../../common/address.ts';
 import { isUnderWay, moveText } from '../../common/move.ts';
 import type { Context } from '../context.ts';

@@ -1,7 +1,8 @@
 /**
  * A move into this cluster, from its start or from where an earlier process has left it.
  *
- * Invariant: the id of a move is in the spool before the cluster hears of it, so every move that has begun can be continued.
+ * Invariant: a move's id is saved in the spool before it is sent to the cluster, so every move that has begun can be
+ * resumed.
  */
 import { isDeepStrictEqual } from 'node:util';
 

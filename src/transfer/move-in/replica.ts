@@ -45,7 +45,7 @@ export interface Feed {
   readonly source: Source;
   readonly link: Link;
   readonly lag: Lag;
-  /** Whether an earlier start has applied some of its dump. */
+  /** Whether an earlier run has applied part of this source's dump. */
   readonly isBegun: boolean;
   readonly keysInAll: number;
   applier?: Applier;
@@ -56,7 +56,7 @@ export class Replica implements Mover {
   readonly #deps: ReplicaDeps;
   readonly #record: MoveRecord;
   readonly #commits = new Changes();
-  /** Why Piazza has refused a command, by its name. */
+  /** The reason why Piazza refused a command, keyed by command name. */
   readonly #refusals = new Map<string, string>();
   #running = AbortSignal.abort();
   #hasBadDump = false;

@@ -112,7 +112,7 @@ export class SourceFence implements Fence {
     if (unfenced.length + (spool.record.unfenced?.length ?? 0) > 0) await spool.update({ fences, unfenced });
   }
 
-  /** After the cut-over: what the source has taken since the last call. */
+  /** The writes that the source has accepted since the last call. Used after the cut-over. */
   async lateWrites(signal: AbortSignal): Promise<readonly Observation[]> {
     this.#isFenced &&= await refuseWrites(await this.#find());
     return this.#writeDetector.observe(this.#isFenced, signal);

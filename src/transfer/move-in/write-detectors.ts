@@ -1,4 +1,4 @@
-/** Two ways to see whether a source takes writes although its writers should stand still. */
+/** Two ways to detect writes at a source whose writers should be stopped. */
 import { counted } from '../../common/text/amounts.ts';
 import { AbortedError } from '../../client/errors.ts';
 import type { Server } from '../remote/server.ts';

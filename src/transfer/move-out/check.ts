@@ -63,7 +63,10 @@ async function missingDatabases(own: Store, other: Store): Promise<readonly numb
   return missing;
 }
 
-/** The source is asked last, so that the time between the questions cannot make a clock seem ahead. */
+/**
+ * How far the target's clock is ahead. The source's clock is read last, so that the delay between the requests cannot
+ * inflate the result.
+ */
 async function aheadMsOf(own: Store, other: Store): Promise<number | undefined> {
   const theirs = await Promise.all(other.main.servers.map(wallMsAt));
   const ours = await wallMsAt(own.main.first);

@@ -169,7 +169,10 @@ export class MoveOut {
     return outcome;
   }
 
-  /** A Redis is left as it is: nothing has kept others from writing to it. */
+  /**
+   * Deletes the copied data at a Piazza target. A Redis target is left as it is, since other clients may have written
+   * to it.
+   */
   async #giveUp(endpoint: Endpoint, piazza: Context | undefined): Promise<void> {
     const { id } = this.#directory.record;
     const api = piazza && (await MoveApi.open(piazza));

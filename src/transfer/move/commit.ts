@@ -1,4 +1,7 @@
-/** The step of a cut-over that lets a Piazza take writes. If it fails once it was begun, nobody knows whether it has happened. */
+/**
+ * The commit of a cut-over, which lets the target Piazza accept writes. If it fails after the command was sent, the
+ * outcome is unknown.
+ */
 import type { Context } from '../context.ts';
 import { AbortedError, PiazzaError } from '../../client/errors.ts';
 import { MoveApi } from '../cluster/move-api.ts';

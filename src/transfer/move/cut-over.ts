@@ -25,7 +25,7 @@ export interface CutOverDeps {
   readonly signal: AbortSignal;
 }
 
-/** Returns how long writers were held. */
+/** Returns how long writers were blocked, in milliseconds. */
 export async function cutOver(plan: Plan, options: CutOverOptions, deps: CutOverDeps): Promise<number> {
   const { world, signal } = deps;
   await untilCaughtUp(plan.mover, options, deps);
@@ -86,6 +86,6 @@ async function untilCaughtUp(
   }
 }
 
-/** Rewords an error as the outcome of a cut-over order. */
+/** Rewords an error as the outcome of `--cut-over`. */
 export const notCutOver = (error: PiazzaError): PiazzaError =>
   moveError(`not cut over: ${error instanceof AbortedError ? 'interrupted' : error.message}`);

@@ -13,13 +13,13 @@ export interface Launch<Record> {
   readonly dir: string;
   readonly file: RecordFile<Record>;
   readonly order: OrderOptions | undefined;
-  /** The error message if another process holds the directory, and there is no order to send to that process. */
+  /** The error message if another process holds the directory, and neither `--cut-over` nor `--give-up` was given. */
   readonly running: string;
   /** Returns false if it was interrupted. */
   run(deps: SupervisorDeps, directory: MoveDirectory<Record>): Promise<boolean>;
 }
 
-/** Runs the move, or sends the order to the process that runs it. */
+/** Runs the move. If another process already runs it, forwards `--cut-over` or `--give-up` to that process. */
 export async function holdOrOrder<Record>(context: Context, launch: Launch<Record>): Promise<void> {
   const reporter = new Reporter(context);
   const { order } = launch;

@@ -4,9 +4,9 @@ import type { CutOverOptions } from './orders.ts';
 
 export interface Mover {
   readonly progress: MoveProgress;
-  /** Resolves when the signal aborts, and rejects if it cannot go on. */
+  /** Copies data until the signal aborts. Rejects if the move cannot continue. */
   run(signal: AbortSignal): Promise<void>;
-  /** While it runs: resolves when all that the source has done before this call is copied. */
+  /** Resolves when all of the source's changes before this call are copied. Call only while `run` is active. */
   catchUp(): Promise<void>;
   /** Like `catchUp`, once writers are stopped. Also copies whatever is left until the cut-over. */
   finish(): Promise<void>;
@@ -29,8 +29,8 @@ export interface Fence {
 export interface Plan {
   readonly mover: Mover;
   readonly fence: Fence;
-  /** One line for each difference between the two sides, while writers stand still. */
+  /** One line for each difference between source and target. Writers must be stopped. */
   differences(signal: AbortSignal): Promise<readonly string[]>;
-  /** Lets the destination take writes. Nothing interrupts it, so it bounds its own time. */
+  /** Lets the target accept writes. The commit cannot be aborted, so it needs its own timeout. */
   commit(): Promise<void>;
 }

@@ -16,7 +16,10 @@ const PLAIN_LINE_MS = 10_000;
 const BEHIND_MS = 5_000;
 
 export class Reporter {
-  /** Receives a copy of every line, for the process that is waiting for its order. */
+  /**
+   * Receives a copy of every line, for another process that has sent `--cut-over` or `--give-up` and awaits the
+   * outcome.
+   */
   echo: ((line: string) => void) | undefined;
   readonly #context: Pick<Context, 'world' | 'json'>;
   readonly #bar: Progress;

@@ -1,4 +1,7 @@
-/** Runs a move, in or out: shows its progress, answers `compare`, and carries out the orders that come. */
+/**
+ * Runs a move, in or out: shows its progress, answers `compare`, and carries out `--cut-over` and `--give-up`
+ * (*orders*, see `orders.ts`).
+ */
 import type { Context } from '../context.ts';
 import { PiazzaError } from '../../client/errors.ts';
 import { serveBarriers } from '../compare/barrier.ts';
@@ -16,7 +19,7 @@ export interface SupervisorDeps {
   readonly orders: Orders;
 }
 
-/** After `cut-over` and `give-up`, the caller does the rest, and then ends the order. */
+/** After `cut-over` and `give-up`, the caller cleans up, and then calls `Orders.end`. */
 export type Outcome = 'cut-over' | 'give-up' | 'interrupted';
 
 /**
@@ -42,7 +45,7 @@ export async function supervise(plan: Plan, deps: SupervisorDeps, signal: AbortS
   return end.outcome;
 }
 
-/** An order that the signal interrupts stays, so that a move which begins anew goes on with it. */
+/** Carries out orders. An order that the signal interrupts stays pending, so that a restarted move resumes it. */
 async function serveOrders(
   plan: Plan,
   { context, reporter, orders }: SupervisorDeps,

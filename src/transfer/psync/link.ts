@@ -2,8 +2,8 @@
  * Acts as a replica of one source, and writes what arrives to its spool. A link that breaks is reopened, and resumes
  * after the last byte in the spool.
  *
- * It announces no port, so that no Sentinel takes it for a replica to promote, and no second channel for the dump. It acknowledges
- * only what the cluster has committed, so that `WAIT` at the source stays true.
+ * The link announces no port, so that no Sentinel tries to promote it, and does not offer dual-channel replication. It
+ * acknowledges only what the cluster has committed, so that `WAIT` at the source keeps its guarantee.
  */
 import { formatAddress } from '../../common/address.ts';
 import type { World } from '../context.ts';
@@ -21,7 +21,7 @@ import { type Endpoint, greetingOf, refusalOf } from '../remote/server.ts';
 const REDIAL_MS = 200;
 const ACK_MS = 1_000;
 
-/** After a small piece of the stream, more may gather for the next fsync. */
+/** After a small write to the spool, wait this long so that the next fsync covers more of the stream. */
 const GATHER_MS = 5;
 const GATHERED_BYTES = 64 * 1024;
 
@@ -31,7 +31,9 @@ const GATHERED_BYTES = 64 * 1024;
  */
 const FULL_DISK_MS_MAX = 30_000;
 
-/** Valkey closes the link of a replica that names no version which can read its dump. Redis refuses this command. */
+/**
+ * Valkey disconnects a replica unless it announces a version that can read Valkey's dump. Redis refuses this command.
+ */
 const VERSION = ['REPLCONF', 'version', '9.1.0'];
 
 const PASSING =

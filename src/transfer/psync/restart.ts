@@ -1,4 +1,4 @@
-/** What is copied cannot be continued: the move must begin anew, with an empty cluster. The message says why. */
+/** Thrown when a move cannot resume, and must start over with an empty cluster. The message says why. */
 export class RestartError extends Error {
   override readonly name = 'RestartError';
   /** The source does not allow PSYNC. */

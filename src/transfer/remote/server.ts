@@ -147,7 +147,7 @@ export class Server {
     const { receivedBytes } = this.#wire;
     const isDue = this.#waiting.length > 0;
     const { timeoutMs } = this.endpoint;
-    // A Redis without TLS waits for the rest of what it takes for a command.
+    // A Redis without TLS mistakes the TLS handshake for an incomplete command, and stays silent.
     const hint = receivedBytes === 0 && this.endpoint.tls !== undefined ? '; does it use TLS?' : '';
     setImmediate(() => {
       if (isDue && this.#wire.receivedBytes === receivedBytes)
@@ -176,7 +176,10 @@ export function greetingOf({ user, password }: Endpoint): Words {
 export const tlsOf = ({ host, tls }: Endpoint): ConnectionOptions | undefined =>
   tls === undefined || isIP(host) !== 0 ? tls : { servername: host, ...tls };
 
-/** An error about an unknown command quotes its arguments, so what may have a password in it is cut off. */
+/**
+ * Converts an error reply. The arguments that an "unknown command" error quotes are removed, since they may contain a
+ * password.
+ */
 export function refusalOf(address: Address, command: string, text: string): CommandRefusedError {
   const detail = detailOf(text).replace(/,? with args beginning with.*/s, '');
   return new CommandRefusedError(

@@ -1,6 +1,7 @@
 /**
- * The servers that a move copies from: one, or the masters of a Redis Cluster. Each has a connection for questions and settings,
- * which is opened again when it is needed, and outlives an interrupt, so that a fence can still be lifted.
+ * The servers that a move copies from: a single server, or the masters of a Redis Cluster. Each has a connection for
+ * commands such as INFO and CONFIG. That connection is reopened on demand, and survives an interrupt, so that a fence
+ * can still be lifted.
  */
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { Context } from '../context.ts';
@@ -146,7 +147,10 @@ export class Sources {
     throw moveError(`${what}: end this move with --give-up, and begin again when no slots move`);
   }
 
-  /** Follows a failover in a Redis Cluster. A node that answers knows best about itself. @throws if a slot has moved. */
+  /**
+   * Finds the shard's current master in a Redis Cluster, asking the source itself before the other nodes.
+   * @throws if a slot has moved.
+   */
   async locate(source: Source): Promise<void> {
     if (!this.isCluster) return;
     const others = [

@@ -207,7 +207,7 @@ export class Store {
   }
 }
 
-/** Whether this refusal of a database means that no further one has keys. */
+/** Whether this reply to DBSIZE is an error which implies that no higher database has keys. */
 async function endsDatabases(gateway: Server, reply: Reply): Promise<boolean> {
   if (!(reply instanceof Failure) || !reply.text.startsWith('ERR')) return false;
   return (

@@ -39,7 +39,7 @@ const PENDING_PER_PAGE = 4_096;
  */
 const NACKED_IDLE = -1;
 
-/** Between two commands, the key or a group has gone or changed its type. */
+/** The errors which mean that the key or a group was deleted, or the key changed its type, between two commands. */
 const GONE = /^(NOGROUP|WRONGTYPE|ERR no such key)/;
 
 export interface PagedStream {
@@ -70,7 +70,7 @@ function hasProducers(about: Facts): boolean {
   return Object.entries(usual).some(([name, value]) => (about.get(name) ?? value) !== value);
 }
 
-/** Times are left out: a server tells how long ago they were, so no two readings agree. */
+/** Adds a row to a checksum, without its timestamps: servers report only idle times, so no two readings would agree. */
 function checksumWith(before: number, [key, value]: StreamRow): number {
   const sum = checksum(key, before);
   if (key[0] === ROW.consumer) return sum;

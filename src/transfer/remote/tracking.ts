@@ -1,4 +1,7 @@
-/** Hears of every key that changes in a store, with `CLIENT TRACKING ON BCAST`. Reports name no database. */
+/**
+ * Subscribes to all key changes in a store, with `CLIENT TRACKING ON BCAST`. The change reports do not include the
+ * database.
+ */
 import { type Key, key } from '../../common/ids.ts';
 import { isList, type Reply } from '../../common/reply.ts';
 import { CommandRefusedError, Server } from './server.ts';

@@ -5,7 +5,7 @@
  *                                 large ones: page by page
  *                                 a large stream with idempotent producers: DUMP, alone
  *
- * Nothing here is atomic. What is read of a key that changes meanwhile may be a value that it never had, so the caller must hear of
+ * Reads are not atomic: a key that changes meanwhile may be read as a value that it never had. So the caller must track
  * changes, and read such a key again.
  */
 import { type Key, keyBytes } from '../../common/ids.ts';

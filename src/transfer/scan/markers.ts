@@ -40,7 +40,10 @@ export class Markers implements Listener {
     this.#changes.notify();
   }
 
-  /** `fenceId` gives undefined once the fence is being lifted. Then nobody waits for this any more. */
+  /**
+   * Writes the markers, and waits for their reports. Does nothing once the fence is being lifted, when `fenceId`
+   * returns undefined.
+   */
   async awaitReports(fenceId: () => string | undefined): Promise<void> {
     const id = fenceId();
     try {

@@ -1,5 +1,6 @@
 /**
- * Moves data by reading keys, in either direction: it hears of changes first, then scans, and then copies what is reported.
+ * Moves data by reading keys, in either direction: subscribes to key changes, scans all keys, and then copies the keys
+ * reported as changed.
  *
  * The mover persists no state. After a start, a broken link, a failover or a flush it scans both sides again, which is
  * idempotent.
@@ -73,7 +74,7 @@ export class ScanMover implements Mover {
     return { phase: this.#phase, keys, keysInAll, lagMs };
   }
 
-  /** Whether the target may count keys that have expired, and whose removal at the source was not heard of. */
+  /** Whether the target's key count may include expired keys whose removal at the source was never reported. */
   get mayKeepExpired(): boolean {
     return this.#tally.hasRescanned || this.#isUntracked;
   }

@@ -67,7 +67,7 @@ export class RedisWriter implements Writer {
   }
 }
 
-/** Redis does not say that it lacks the module of a value. */
+/** Adds a hint to the error for a JSON document, since Redis says only "Bad data format" if it lacks the module. */
 function explained(error: string, { words: [name, , , payload] }: KeyCommand): string {
   const isDocument = name === 'RESTORE' && payload?.[0] === MODULE_VALUE;
   return isDocument && error.includes('Bad data format')
@@ -77,7 +77,7 @@ function explained(error: string, { words: [name, , , payload] }: KeyCommand): s
 
 const evictedAt = (store: Store): Promise<number | undefined> => store.sumOf('stats', 'evicted_keys');
 
-/** Where CLIENT is forbidden, a late write is found only by `compare`. */
+/** Kills the connections with this client name. If CLIENT is forbidden, only `compare` can detect their late writes. */
 async function closeNamed(server: Server, name: string): Promise<void> {
   const list = await server.ask(['CLIENT', 'LIST', 'TYPE', 'NORMAL']);
   const lines = list instanceof Buffer ? list.toString().split('\n') : [];

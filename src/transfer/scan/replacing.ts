@@ -59,7 +59,7 @@ const adderOf = ({ groupsChecksum }: { readonly groupsChecksum?: number }, diale
 
 function surelyTakes(dialect: Dialect, payload: Buffer): boolean {
   if (dialect === 'piazza') return payload.length <= SURE_BYTES_MAX;
-  // Only a dump has the producers of a stream.
+  // Streams use RESTORE in any format, since only a DUMP payload carries their idempotent producers.
   return formatOfPayload(payload).version <= VERSIONS.withFunctions || isStream(payload);
 }
 

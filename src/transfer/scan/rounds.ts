@@ -67,7 +67,7 @@ export class Rounds {
     await target.setCatalog(await source.catalog());
     for (const database of theirs.keys())
       await this.#scanOne(target.scan(database), (keys) => this.#prune(database, keys));
-    // Whatever the counts say, database 0 is looked at.
+    // Always scan database 0, even if it is reported as empty.
     for (const database of new Set([0, ...ours.keys()]))
       await this.#scanOne(source.scan(database), async (keys) => {
         await this.#copy(database, keys);
@@ -75,7 +75,9 @@ export class Rounds {
       });
   }
 
-  /** A report names no database, so its key is read in each. */
+  /**
+   * Copies the keys reported as changed. A report does not include the database, so each key is read in every database.
+   */
   async copyReported(): Promise<void> {
     const keys = this.#setting.backlog.take();
     if (keys.length === 0) return;

@@ -3,7 +3,7 @@
  *
  *     RESTORE of its groups, without entries ─► XADD for each entry ─► XSETID
  *
- * No command can make an id pending whose entry is gone, but a dump can.
+ * The groups need RESTORE, because no other command can create a pending id whose entry was deleted.
  */
 import type { Words } from '../../client/words.ts';
 import { payloadOf } from '../../redis/rdb/payload.ts';

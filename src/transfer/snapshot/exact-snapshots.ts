@@ -20,7 +20,7 @@ import type { SnapshotWords } from './snapshot-words.ts';
 import type { Plan } from './snapshots.ts';
 import type { Contents } from '../pipeline.ts';
 
-/** How often slaves are asked to hold their writes back. Each time, clients wait. */
+/** The maximum number of attempts to pause writes on all slaves. Each attempt blocks clients. */
 const TRIES = 3;
 const REST_MS = 300;
 

@@ -2,8 +2,8 @@
  * Lets one process at a time use a directory. The lock is a Unix socket in it, at which the holder listens: so a process that was
  * killed keeps no lock, and others can talk to the holder.
  *
- * Each process listens at a name of its own, and only then tries all other names. Of two that start together, at least one finds
- * the other.
+ * Each process listens on a socket with a unique name, and only then connects to all other sockets. So if two processes
+ * start together, at least one finds the other.
  */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -16,7 +16,7 @@ import { codeOf } from '../../common/util/thrown.ts';
 import { UsageError } from '../../client/errors.ts';
 import { FILE_MODE } from './files.ts';
 
-/** What `sun_path` holds on every system. Node would cut a longer path short without a word. */
+/** The longest socket path (`sun_path`) that works on every system. Node silently truncates a longer path. */
 const PATH_BYTES_MAX = 103;
 
 export const isLockName = (name: string): boolean => /^lock-[0-9a-f]{12}$/.test(name);

@@ -1,4 +1,7 @@
-/** The directory of a move, in or out: its record, and the lock at which its process takes orders. */
+/**
+ * The directory of a move, in or out: its JSON record, and the lock socket on which its process receives `--cut-over`
+ * and `--give-up`.
+ */
 import { chmod, mkdir, readdir, rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { dirname, join, resolve } from 'node:path';

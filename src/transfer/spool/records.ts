@@ -44,7 +44,10 @@ export interface MoveRecord {
   readonly id: string;
   /** The id of the move that this one replaces, kept while the cluster may still be in the old move. */
   readonly previousId?: string | undefined;
-  /** `beginning` is written before the cluster is told, and the others after it has confirmed. */
+  /**
+   * `beginning` is saved before the move is begun at the cluster; the other stages after the cluster has confirmed
+   * them.
+   */
   readonly stage: 'beginning' | 'moving' | 'done';
   readonly from: Access;
   /** If undefined, the move uses PSYNC unless the source refuses it. */
@@ -56,7 +59,7 @@ export interface MoveRecord {
   readonly hadFunctions: boolean;
   /** Written before a setting is changed, and removed after it is put back. */
   readonly fences: readonly FenceRecord[];
-  /** The servers whose fence the last cut-over has not seen to hold. */
+  /** The servers at which the last cut-over could not confirm the fence. */
   readonly unfenced?: readonly string[] | undefined;
 }
 
