@@ -1,4 +1,4 @@
-/** The state with which the coordinator begins: what the journal holds, and no slave heard yet. */
+/** The coordinator's initial state: the contents of the journal, with no slave connected yet. */
 import { librariesFrom } from '../redis/scripting/libraries.ts';
 import { linesOf, openUsers, usersFrom } from '../redis/users/users.ts';
 import type { Partition, SlaveId } from '../common/ids.ts';
@@ -33,7 +33,7 @@ const epochsIn = (journal: Journal): Pick<State, 'lostEpochs' | 'intentions' | '
 export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QUIET_POLICY): State {
   const { clusterId, settings, configurations, level, lastNumber } = journal;
   invariant(configurations.length === settings.partitions, 'each partition has a configuration');
-  // Slaves in the journal may be alive. They have one full window to send a heartbeat.
+  // Slaves in the journal may be alive. They get one full failure timeout to send a heartbeat.
   const { slaves, changes } = listed(journal);
   const view = { clusterId, epoch: lastNumber, settings, level, slaves: unheard(slaves), configurations };
   const state: State = {
@@ -160,8 +160,8 @@ const neverGivenOut = (
   );
 
 /**
- * The slaves in the journal. An old journal, written before their number was limited, may list more than a view can
- * hold. Then those that hold nothing are removed; any of them that is alive registers again.
+ * The slaves in the journal. A journal from before the number of slaves was limited may list more than a view can hold.
+ * In that case, slaves without partitions are removed; the live ones register again.
  */
 function listed({ slaves, configurations, intentions }: Journal): {
   readonly slaves: readonly SlaveRecord[];

@@ -51,17 +51,19 @@ export interface Journal {
   readonly removals?: readonly (readonly [Partition, Removals])[];
   /** Oldest first, without gaps. */
   readonly events: readonly ClusterEvent[];
-  /** In hex. Undefined in journals from before heartbeats were signed. */
+  /**
+   * The secret from which heartbeat keys are derived, in hex. Undefined in journals from before heartbeats were signed.
+   */
   readonly heartbeatSecret?: string;
   /** Undefined if there has never been a user other than `default` without a password. */
   readonly users?: UsersRecord;
-  /** In milliseconds since 1970. Undefined if there has been none. */
+  /** When the last backup finished, in milliseconds since 1970. Undefined if there has been no backup. */
   readonly lastBackupAt?: number;
   readonly archive?: ArchiveStatus;
 }
 
 export interface AskedMaxmemory extends Maxmemory {
-  /** For each option, the version of the record in which it last came into force. Earlier versions have not kept it. */
+  /** For each option, the `UsersRecord.version` at which it last took effect. Earlier releases did not store this. */
   readonly askedAt?: Readonly<Partial<Record<keyof Maxmemory, number>>>;
 }
 
@@ -70,18 +72,18 @@ export interface UsersRecord {
   readonly lines: readonly string[];
   /** The texts of the libraries of functions, with a character for each byte. Left out if there are none. */
   readonly libraries?: readonly string[] | undefined;
-  /** Left out if no machine has found a dump. */
+  /** The progress of loading a Redis dump. Absent if no machine has found a dump. */
   readonly dump?: DumpLoad | undefined;
   /** The `maxmemory` in force, and the one that the options last asked for. Each is absent if it was never set. */
   readonly maxmemory?: Maxmemory | undefined;
   readonly maxmemoryOptions?: AskedMaxmemory | undefined;
   /** The move that is under way, or else the last one. */
   readonly move?: Move | undefined;
-  /** Left out if no server's configuration has named a user or a password. */
+  /** The users that each server's config files declare. Absent if no server has declared a user or a password. */
   readonly declarers?: Declarers | undefined;
 }
 
-/** Only a leader needs what the servers have declared. */
+/** The message that distributes the record. It omits `declarers`, which only the leader needs. */
 export const usersMessageOf = ({ declarers: _, ...record }: UsersRecord): ToSlave => ({
   kind: 'users',
   ...record,
@@ -141,7 +143,7 @@ export const newJournal = (clusterId: string, settings: ClusterSettings): Journa
   events: [],
 });
 
-/** Numbers this start. Earlier versions need the number to be higher than all before. */
+/** Gives this run of the server a number. Earlier versions need it to be higher than that of every previous run. */
 export const startedAt = (journal: Journal, wall: Stamp): Journal => ({
   ...journal,
   start: Math.max(journal.start + 1, Math.floor(wall)),

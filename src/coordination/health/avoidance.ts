@@ -14,7 +14,9 @@ import type { Placement } from '../placement/placement.ts';
 import type { State } from '../state.ts';
 import { severityIn } from './severity.ts';
 
-/** How many sound slaves must remain for slow ones to be avoided. A slow member is better than too few members. */
+/**
+ * How many healthy slaves must remain before slow slaves are excluded. A slow member is better than too few members.
+ */
 export const soundMinOf = ({ settings }: View, replicasToWrite?: number): number =>
   Math.max(replicasMinOf(settings, replicasToWrite), settings.replicas === 1 ? 1 : 2);
 

@@ -1,12 +1,13 @@
 /**
  * Compares the slaves' wall clocks, and sends the correct time to a slave whose clock disagrees (protocol U7).
  *
- *     most slaves agree ─► their time counts, also when some have gone since
- *     no majority yet ───► owners keep their clocks, which their partitions go by already. For the other slaves the
- *                          earliest clock counts, since a late one costs no key its life. One that was overruled counts
- *                          with the time that it was told
+ *     most slaves agree ─► their time is the reference, even if some of them leave later
+ *     no majority yet ───► owners keep their clocks, which their partitions already use. Other slaves follow the
+ *                          earliest clock, since a slow clock expires no key early. For a slave that was already
+ *                          corrected, the corrected time is used
  *
- * Each time is kept as its lead over this server's monotonic clock, so this server's own wall clock does not matter.
+ * Each wall time is stored as an offset ("lead") from this server's monotonic clock, so this server's own wall clock
+ * does not matter.
  */
 import type { HealthReport } from '../../common/message/health.ts';
 import type { SlaveRecord } from '../../common/view.ts';
@@ -40,7 +41,7 @@ export function hearClock(state: State, record: SlaveRecord, report: HealthRepor
   const clock = { skewMs, at: now, ownLeadMs, leadMs, systemLeadMs: ownLeadMs + skewMs, toldLeadMs };
   signs.clock = clock;
   const { agreedLeadMs } = sicknesses;
-  // The usual case must not cost a look at all slaves.
+  // Fast path: a clock that still agrees needs no comparison with all slaves.
   if (agreedLeadMs !== undefined && signs.isOverruled === false && isRight(clock, agreedLeadMs)) return;
   compare(state, record);
 }
@@ -99,7 +100,8 @@ const isOwner = ({ view }: State, { id, boot }: SlaveRecord): boolean =>
   );
 
 /**
- * Call this when a slave registers. Its clocks may have stood still meanwhile, so they are judged and answered anew.
+ * Call this when a slave registers. Its clocks may have stopped meanwhile, so they are compared again, and the slave is
+ * sent a new verdict.
  */
 export function forgetClock({ sicknesses }: State, record: SlaveRecord): void {
   const signs = signsOf(sicknesses, record);
@@ -107,7 +109,8 @@ export function forgetClock({ sicknesses }: State, record: SlaveRecord): void {
 }
 
 /**
- * The time on which a majority of clocks, and at least two, agree. Otherwise that of a clock that agrees with `before`.
+ * The time on which a majority of clocks, and at least two, agree. Without a majority, the time of any clock that
+ * agrees with the previous result, `before`.
  */
 function majorityOf(leadsMs: readonly number[], before: number | undefined): number | undefined {
   const median = [...leadsMs].sort((a, b) => a - b)[Math.floor((leadsMs.length - 1) / 2)] ?? 0;
@@ -116,7 +119,10 @@ function majorityOf(leadsMs: readonly number[], before: number | undefined): num
   return before === undefined ? undefined : leadsMs.find((ms) => agree(ms, before));
 }
 
-/** Returns undefined if unknown. A clock jump that the slave itself distrusts (W4) is not held against it. */
+/**
+ * Whether the slave's clock disagrees with the majority; undefined if unknown. A clock jump that the slave itself
+ * ignores (W4) does not count.
+ */
 export function isClockWrong({ sicknesses }: State, record: SlaveRecord): boolean | undefined {
   const { clock, isOverruled } = signsOf(sicknesses, record);
   const { agreedLeadMs } = sicknesses;

@@ -4,11 +4,11 @@
  *     each of its partitions has a sound member    its store is failed ─► durable ─► `rebuild`: it returns as an empty store
  *     otherwise                                    it stays, and is removed wherever another member is less damaged
  *
- * A damaged slave may hold all that is left of a partition. So it is sent away only for members that are connected, and have said
- * with their registration that they are sound. It is declared dead in the same step, so that no fence can count on it afterwards.
+ * A damaged slave may hold the last copy of a partition. So it is rebuilt only if other members are connected, and
+ * reported no damage when they registered. It is declared dead in the same step, so that no later fence relies on it.
  *
- * With `raft`, a member that is connected may be too far behind to count for a majority, and only the owner knows. So the members
- * remove a damaged slave from their lists first (R13), and it is rebuilt when it is in none.
+ * With `raft`, a connected member may be too far behind to count towards a majority, and only the owner knows that. So
+ * each partition first removes the damaged slave (R13), which is rebuilt once it is a member of no partition.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { DamageReport } from '../../common/message/control.ts';
@@ -28,7 +28,10 @@ import {
 } from '../state.ts';
 import { named, partitionsPhrase, phrase } from '../../common/text/phrase.ts';
 
-/** How bad a member is for a partition. Damage elsewhere leaves its table readable, but it stores no more checkpoints. */
+/**
+ * How badly a member's damage affects a partition. With damage only in other partitions, this partition is still
+ * readable, but the member writes no more checkpoints.
+ */
 const HARM = { none: 0, elsewhere: 1, here: 2 } as const;
 
 export function onDamaged(state: State, slave: SlaveId, { partitions, why }: DamageReport): void {
@@ -67,8 +70,8 @@ export function orderRebuild(state: State, link: LinkId): void {
 }
 
 /**
- * Why a store that was opened with `--salvage` may not join. Its log may lack acknowledged writes, so it must never be compared with
- * that of another member (K8). Members that govern themselves would count its vote as soon as they return.
+ * Why a store that was opened with `--salvage` may not join. Its log may lack acknowledged writes, so it must never be
+ * compared with another member's log (K8). With `raft`, absent members would count its vote as soon as they return.
  */
 export function refusalOfSalvaged(
   state: State,
@@ -155,13 +158,13 @@ function othersOf(state: State, { slave: self }: Session, partition: Partition):
   });
 }
 
-/** Whether the partition goes on if this member is gone at once. */
+/** Whether the partition stays available if this member is dropped immediately. */
 function canDoWithout(state: State, session: Session, partition: Partition): boolean {
   const sound = othersOf(state, session, partition).filter(({ damaged }) => damaged === undefined);
   return sound.length > 0 && !traitsOf(state).isSelfGoverned;
 }
 
-/** Whether the other members are too few for a majority of a list without this one. */
+/** With `raft`: whether the other usable members would be too few for a majority after this member's removal. */
 const isNeeded = (state: State, session: Session, partition: Partition): boolean =>
   traitsOf(state).isSelfGoverned &&
   2 * othersOf(state, session, partition).length < configurationAt(state, partition).members.length;
@@ -172,7 +175,7 @@ function withdrawRemoval({ unfit }: State, slave: SlaveId, partition: Partition)
   if (unfit.get(partition)?.size === 0) unfit.delete(partition);
 }
 
-/** Whether the partition is better off with a list that lacks this member. */
+/** Whether this member should be removed from the partition, because a less damaged member exists. */
 function mayLeave(state: State, session: Session, partition: Partition): boolean {
   const configuration = configurationAt(state, partition);
   const others = othersOf(state, session, partition);

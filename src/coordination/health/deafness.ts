@@ -1,14 +1,14 @@
 /**
- * Cases in which a slave that misses its window is not declared dead, mostly because most slaves miss it together
- * (protocol U5).
+ * Cases in which a slave is not declared dead although its failure timeout has expired, usually because most slaves
+ * have timed out together (protocol U5).
  *
  *     most are heard by TCP, but not by UDP      this server's network is at fault: it resigns
- *     most are not heard at all                  it may receive nothing, and then steps down (J10)
+ *     most are not heard at all                  this server may be cut off, and then steps down (J10)
  *     most have not found this server yet        it has just begun to lead, on machines that are starved
- *     most disks hang                            they share a storage, and none is better off than another
+ *     most disks hang                            they probably share storage, so a failover would not help
  *     the only slave's disk hangs                nobody could take over, and its clients would lose their connections
  *
- * The first three are waited for only for a while, since no other server may be there to take over.
+ * The first three cases excuse slaves only for a limited time, since there may be no other server to take over.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
@@ -22,7 +22,9 @@ import { declareSick } from './verdicts.ts';
 const RESIGNING_MS = 3_000;
 const FINDING_MS = 10_000;
 
-/** On a network that loses packets, one window may have no heartbeat by chance. */
+/**
+ * How many failure timeouts a slave gets on a lossy network, where all heartbeats of one timeout may be lost by chance.
+ */
 const UNLUCKY_WINDOWS = 3;
 
 /** A TCP message that arrives this many intervals after the last heartbeat shows that the process is still running. */
@@ -49,7 +51,7 @@ export function isHeardByTcpOnly(state: State, slave: SlaveId): boolean {
   );
 }
 
-/** Whether a slave gets another window, after one has ended without a heartbeat that counts. */
+/** Whether a slave gets another failure timeout, after a timeout has passed without a valid heartbeat. */
 export function isSpared(state: State, slave: SlaveId): boolean {
   const record = state.view.slaves.get(slave);
   const isHung = (one: SlaveRecord): boolean => {

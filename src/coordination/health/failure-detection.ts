@@ -46,7 +46,7 @@ export function onLinkClosed(state: State, link: LinkId): void {
   session.link = undefined;
   heed(state, stepTally(state.tally, { kind: 'link-closed', slave }));
   const record = state.view.slaves.get(slave);
-  // A refused connection proves that the process is gone. Silence proves nothing, so the window decides.
+  // A refused connection proves that the process is gone. If the probe gets no answer, the failure timeout decides.
   if (record !== undefined) state.effects.push({ kind: 'probe', record });
 }
 
@@ -92,8 +92,8 @@ export function onHeartbeat(state: State, { heartbeat, from, now }: Input & { ki
 }
 
 /**
- * Declares a slave dead early if it has not registered with this leader, and most slaves have not heard it for a window
- * (J11).
+ * Declares a slave dead early if it has not registered with this leader, and most slaves have not heard from it for a
+ * failure timeout (J11).
  */
 function declareCutOffDead(state: State): void {
   const heard = [...complaints(state.tally, state.now).values()];
@@ -104,7 +104,7 @@ function declareCutOffDead(state: State): void {
   }
 }
 
-/** Which slaves complain about which, as a text that can be compared. */
+/** Which slaves report which peers as unreachable, as a string for detecting changes. */
 function complaintsText(state: State): string {
   if (!hasComplaints(state.tally)) return '';
   const heard = complaints(state.tally, state.now);
@@ -166,7 +166,7 @@ function declareUnheardDead(state: State, slave: SlaveId, why: 'window' | 'stuck
   if (state.now < state.planFrom && areAllAccountedFor(state)) state.planFrom = state.now;
 }
 
-/** Gives the slave another window. */
+/** Gives the slave another failure timeout. */
 function spare(state: State, { id: slave, store, boot }: SlaveRecord): void {
   stepTally(state.tally, { kind: 'enrolled', slave, store, bootNonce: boot.nonce, now: state.now });
   if (state.sessions.get(slave)?.link === undefined) stepTally(state.tally, { kind: 'link-closed', slave });
@@ -174,7 +174,7 @@ function spare(state: State, { id: slave, store, boot }: SlaveRecord): void {
 }
 
 /**
- * Records why a slave missed its window. If it still runs, it registers again at once, and must not get back the
+ * Records why a slave timed out. If the slave still runs, it registers again at once, and must not get back the
  * partitions that it has just stalled.
  */
 function noteCause(state: State, record: SlaveRecord): void {
@@ -194,7 +194,7 @@ interface Death {
   readonly silentMs?: number;
 }
 
-/** Starts the slave's window now. */
+/** Starts the slave's failure timeout now. */
 export function expectHeartbeats(state: State, { slave, store, nonce: bootNonce }: Session): void {
   stepTally(state.tally, { kind: 'enrolled', slave, store, bootNonce, now: state.now });
   stepTally(state.tally, { kind: 'link-opened', slave });

@@ -1,8 +1,9 @@
 /**
  * Heartbeat tally: decides from heartbeats which slaves are suspect and which are dead. A window is the failure timeout.
  *
- * Heartbeats are datagrams, and some get lost. So several fit into a window, and only a window without any that counts
- * means death. This is decided in two steps, because heartbeats that arrived in time may still wait in the socket:
+ * Heartbeats are datagrams, and some get lost. So several are sent per window, and a slave is dead only after a whole
+ * window without a valid heartbeat. This is decided in two steps, because heartbeats that arrived in time may still
+ * wait in the socket:
  *
  *      beat  beat  │                      │ tick ──► read-socket-first
  *    ──────────────┼──────────────────────┼───●────────────●──────────────►
@@ -10,12 +11,12 @@
  *
  * The rules are in `failure-detector.ts`. What happens after a death is up to the planner.
  *
- * A slave counts as heard in the window in which it enrols. So after a start of the server, when all slaves in the
- * journal are enrolled at once, everybody has one full window before anybody is declared dead. Only one that is known to be
- * silent already is judged at the end of that window.
+ * Enrolling counts as a heartbeat in the current window. So when the server starts and enrols all slaves in the
+ * journal, each gets one more full window before it can be declared dead. The exception is a slave already known to be
+ * silent, which is judged at the end of the first window.
  *
- * On busy machines signs of life arrive late, and every slave gets more time. `lateness.ts` computes how much, from
- * what the coordinator notes there.
+ * On overloaded hosts heartbeats arrive late, so every slave gets more time. `lateness.ts` computes how much, from the
+ * delays that the coordinator records.
  *
  * The tally also keeps complaints. A heartbeat lists the peers that have not answered its sender for a window, and the
  * list is valid until the sender's next heartbeat. A complaint about a peer that is silent here, too, is believed at
@@ -37,7 +38,7 @@ import { type Beat, counts, hasSlept, isNew, type HeartbeatTiming, suspicionAt }
 
 export type Config = HeartbeatTiming;
 
-/** One start of a slave, with its store. Heartbeats of other starts do not count for it. */
+/** Identifies one run of a slave process, with its store. Heartbeats from other runs are not counted. */
 export interface Identity {
   readonly slave: SlaveId;
   readonly store: StoreId;
@@ -50,7 +51,7 @@ export type Input =
   /** The slave's process had already been silent for a window when it was enrolled. */
   | { readonly kind: 'silent-before'; readonly slave: SlaveId }
   | ({ readonly kind: 'beat'; readonly unheard: readonly SlaveId[]; readonly now: Instant } & Identity & Beat)
-  /** The slave's control link. The caller must leave out links of earlier starts. */
+  /** The slave's control link has closed or opened. The caller must not report links of the slave's earlier runs. */
   | { readonly kind: 'link-closed' | 'link-opened'; readonly slave: SlaveId }
   /** The slave's peer port refused a connection: the process is gone. */
   | { readonly kind: 'refused'; readonly slave: SlaveId }
@@ -100,7 +101,7 @@ export interface State {
   /** How late signs of life have recently been. */
   readonly lateness: Lateness;
   windowStart: Instant;
-  /** What was heard of each slave in the last window that was closed. Only shown to people. */
+  /** Each slave's heartbeat count in the last completed window. For display only. */
   closed: ClosedWindow;
   /** Until then no slave becomes suspect, since the server has only begun to listen. */
   readonly listeningUntil: Instant;
@@ -133,7 +134,7 @@ export function wakeAt(state: State): Instant {
   return dueAt(state);
 }
 
-/** The complaints that are believed: live slaves, each with the live peers that do not answer it. */
+/** The complaints that are believed: for each live slave, the live peers that do not answer it. */
 export function complaints(state: State, now: Instant): ReadonlyMap<SlaveId, ReadonlySet<SlaveId>> {
   const { pulses, config, lateness } = state;
   const slackMs = slackOf(lateness, now);
@@ -156,7 +157,7 @@ export function complaints(state: State, now: Instant): ReadonlyMap<SlaveId, Rea
   return all;
 }
 
-/** Whether the heartbeat comes from the enrolled start of its slave, and no later one has overtaken it. */
+/** Whether the heartbeat comes from the enrolled run of its slave, and no later heartbeat has overtaken it. */
 export function isNewest({ pulses }: State, beat: Identity & Beat): boolean {
   const pulse = pulses.get(beat.slave);
   return isOf(pulse, beat) && isNew(beat, pulse);
@@ -243,8 +244,9 @@ function onBeat(
 ): Effect[] {
   const { slave, store, bootNonce } = beat;
   const pulse = pulses.get(slave);
-  // A slave that was declared dead may have been cut off only, and still send heartbeats. Its partitions have failed
-  // over, so it must register first. And another store or another start must not keep the enrolled one alive.
+  // A slave that was declared dead may only have been cut off, and still send heartbeats. Its partitions have failed
+  // over, so it must register first. Heartbeats from another store or run must not keep the enrolled slave alive
+  // either.
   if (!isOf(pulse, beat)) return [{ kind: 'stranger', slave, store, bootNonce }];
   if (!isNew(beat, pulse)) return [];
   const isCounted = counts(beat, pulse);
@@ -253,8 +255,8 @@ function onBeat(
   return changed(pulse, () => {
     pulse.beatAt = beat.now;
     pulse.silent = false;
-    // A heartbeat that does not count is not believed either: a stuck main loop complains about peers that it no longer
-    // listens to.
+    // Ignore the complaints in a heartbeat that does not count: a stuck main loop blames peers that it no longer reads
+    // from.
     if (!isCounted) return;
     pulse.heard += 1;
     if (beat.isBusy === true) pulse.busyAt = beat.now;

@@ -1,7 +1,8 @@
 /**
- * The links between the slaves of a ring that have been slow for long, while others are not (protocol U2).
+ * Tracks links between the slaves of a ring that stay slow while other links are fast (protocol U2).
  *
- * They are only named in the status. One link does not show which of its ends is at fault, and in a ring neither has to go.
+ * Such links are only reported in the status. A single slow link does not show which end is at fault, and in a ring
+ * neither slave has to be removed.
  */
 import type { SlaveId } from '../../common/ids.ts';
 

@@ -1,4 +1,4 @@
-/** What the coordination server knows of each slave's health. None of it is journaled; the verdict is, in the slave's record. */
+/** Measurements of each slave's health. Only the resulting verdict is journaled, in the slave's record. */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import type { HealthReport, Sickness } from '../../common/message/health.ts';
 import { type Instant, LONG_AGO } from '../../common/time.ts';
@@ -17,7 +17,7 @@ export interface ClockSigns {
   readonly at: Instant;
   /** How far the slave's system wall clock is ahead of its own monotonic clock. */
   readonly ownLeadMs: number;
-  /** How far the wall time that the slave believes, and that of its system, are ahead of our monotonic clock. */
+  /** How far the slave's own estimate of the wall time, and its system clock, are ahead of our monotonic clock. */
   readonly leadMs: number;
   readonly systemLeadMs: number;
   /** How far the time that this or an earlier leader told the slave to use is ahead of our monotonic clock. */
@@ -26,7 +26,7 @@ export interface ClockSigns {
 
 export interface Signs {
   readonly store: StoreId;
-  /** The start of the slave that the measurements belong to. The verdict and its history outlast a restart. */
+  /** The run of the slave that the measurements belong to. The verdict and its history outlast a restart. */
   nonce: string;
   report: HealthReport | undefined;
   reportedAt: Instant;
@@ -37,7 +37,7 @@ export interface Signs {
   sequence: number | undefined;
   gapAt: Instant;
   gapBeforeAt: Instant;
-  /** When the slave was declared dead for a missed window, and whether no heartbeat has come since. */
+  /** When the slave was declared dead by the failure timeout, and whether no heartbeat has come since. */
   missedAt: Instant;
   isMissing: boolean;
   /** The slave's last loop counter, and when it last advanced. It does not advance here while the slave is busy. */
@@ -45,7 +45,10 @@ export interface Signs {
   /** The longest recent delay of the slave's main loop. */
   lag: { readonly ms: number; readonly at: Instant };
   clock: ClockSigns | undefined;
-  /** Whether the slave was told to use the others' time. Undefined if it was told nothing in this session. */
+  /**
+   * Whether the slave was told to use the cluster's time instead of its own. Undefined until its clock is judged in
+   * this session.
+   */
   isOverruled: boolean | undefined;
   /** For how long each symptom has shown, less the time for which it has not. */
   readonly symptomsMs: Map<Measured, number>;
@@ -110,7 +113,8 @@ export function signsOf({ signs }: Sicknesses, { id, store, boot: { nonce }, sic
 const LAG_HALF_LIFE_MS = 1_000;
 
 /**
- * A main loop counts at least once per heartbeat. After this many intervals without a count, it is taken to be stalled.
+ * A main loop normally advances its counter with each heartbeat. It counts as stalled after this many intervals
+ * without.
  */
 const STILL_BEATS = 1.5;
 

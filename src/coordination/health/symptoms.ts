@@ -1,8 +1,9 @@
 /**
  * Which slaves show a symptom at this moment, and which show that they are well (protocol U2).
  *
- * A slave is only ever compared with the others: if all are equally slow, none shows a symptom. To be well, it must do better
- * than merely show none, or a slave at the edge would come and go. This file does not know for how long anything has lasted.
+ * A slave is only ever compared with the others: if all are equally slow, no slave shows a symptom. The threshold for
+ * recovery is stricter than that for a symptom, so that a borderline slave does not flap. `verdicts.ts` tracks how long
+ * symptoms last.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import type { HealthReport } from '../../common/message/health.ts';
@@ -14,7 +15,7 @@ export interface Observed {
   readonly slave: SlaveId;
   /** The slave's last health report, if it is recent. */
   readonly report: HealthReport | undefined;
-  /** Programs of earlier versions send no reports. */
+  /** Whether the slave sends health reports. Earlier versions do not. */
   readonly isReporting: boolean;
   /** By how much the slave's next report is late, although none of its heartbeats is missing. */
   readonly overdueMs: number;
@@ -41,11 +42,12 @@ export const LINK_DELAY_MS = 100;
 const CUT_LOAD = 15;
 
 /**
- * How long a single link must be slow: longer than a hiccup, or than it takes to see that other links are slow, too.
+ * How long a single link must be slow before one end is blamed: long enough to rule out a hiccup, and to notice whether
+ * other links are slow, too.
  */
 export const SLOW_LINK_MS = 2_000;
 
-/** The slow time from which a link counts as lossy. It is more than one lost packet costs. */
+/** A link is lossy once it has been slow for this long in total, which is more than one lost packet causes. */
 const LOSSY_LINK_MS = 300;
 
 /** A report that is this late is overdue. TCP has sent a packet three times by then. */
@@ -58,7 +60,7 @@ const DISK_MS = 60;
 /** If the other disks take this long, a disk that hangs for a moment is no worse than they are. */
 const NEARLY_HUNG_MS = 200;
 
-/** A round trip, or a commit, may meet two delays of a main loop. */
+/** How many times event-loop lag can add to one round trip or commit. */
 const LAGS = 2;
 
 /** A sick slave is well when it stays below this share of the limits. */
@@ -101,8 +103,8 @@ export class Symptoms {
   }
 
   /**
-   * Whether most of the slave's links, and at least two, are slow while most others are not. One slow link has no
-   * culprit.
+   * Whether most of the slave's links, and at least two, are slow while most other links are not. A single slow link
+   * does not show which end is at fault.
    */
   #isCutOff(one: Observed): boolean {
     const isOfSound = ({ ends }: Link): boolean =>
@@ -148,7 +150,7 @@ export class Symptoms {
 
   /**
    * Whether only the slave's control link and one of its peer links are stalled. Either end of the peer link may be at
-   * fault, but this slave is blamed because it receives no orders.
+   * fault, but this slave is blamed because the leader's messages do not reach it.
    */
   #isCutFromLeader(one: Observed): boolean {
     const isOverdue = ({ overdueMs, lagMs }: Observed): boolean => overdueMs > OVERDUE_MS + LAGS * lagMs;

@@ -3,8 +3,8 @@
  *
  *     sound ── a symptom has lasted ──► sick ── it has been well for a while, longer after each relapse ──► sound
  *
- * The verdict is in the slave's record. So every server knows it, and so does the next leader. A wrong one is never unsafe:
- * it causes a leadership transfer, or some copying. What follows from it is in `avoidance.ts`.
+ * The verdict is stored in the slave's record, so every server knows it, including the next leader. A wrong verdict is
+ * never unsafe: it only causes a leadership transfer, or some copying. Its consequences are in `avoidance.ts`.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import { type HealthReport, isSlowing, severityOf, type Sickness } from '../../common/message/health.ts';
@@ -77,7 +77,7 @@ export function hearSigns(state: State, beat: Heartbeat): void {
 export function judgeSlaves(state: State): void {
   const { sicknesses, now, view } = state;
   if (now - sicknesses.judgedAt < JUDGED_EVERY_MS) return;
-  // This server may have stood still, and knows nothing of that time.
+  // Cap the elapsed time: this server may have been paused, and has no measurements for that period.
   const passedMs = Math.min(now - sicknesses.judgedAt, view.settings.heartbeatMs);
   sicknesses.judgedAt = now;
   for (const slave of sicknesses.signs.keys()) if (!view.slaves.has(slave)) sicknesses.signs.delete(slave);
@@ -146,7 +146,10 @@ function observe({ sicknesses, now, view }: State, record: SlaveRecord): Observe
   };
 }
 
-/** Slaves have weights only in symmetric mode. In a ring, each end of a cut gives up just the partitions that it shares with the other. */
+/**
+ * The cost of removing a slave: 2 for the owner, 1 for a follower, else 0. Only symmetric mode needs it: in a ring, a
+ * cut link affects just the partitions that its two ends share.
+ */
 function weightOf({ settings, configurations }: View, slave: SlaveId): number | undefined {
   if (!isSymmetric(settings)) return undefined;
   const place = configurations[0]?.members.findIndex((member) => member.slave === slave) ?? -1;
@@ -197,7 +200,7 @@ export function declareSick(state: State, slave: SlaveId, symptom: Measured): vo
   publish(state, record);
 }
 
-/** Puts the worst of what is known of a slave into its record. */
+/** Writes the slave's worst sickness into its record, and journals it. */
 function publish(state: State, record: SlaveRecord): void {
   const { id: slave } = record;
   const sick = sicknessOf(state, record);
@@ -214,7 +217,8 @@ function publish(state: State, record: SlaveRecord): void {
 }
 
 /**
- * Makes gateways wait for a sick slave's failover as for a busy slave, since the diagnosis has used up their time (U8).
+ * Extends the gateways' request deadlines as for a busy slave, since detecting the sickness has used up the time that
+ * was meant for the failover (U8).
  */
 function extendDeadlines(state: State): void {
   state.busy.at = state.now;

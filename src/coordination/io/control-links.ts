@@ -50,7 +50,7 @@ const UNREGISTERED_MAX = 1_024;
 
 export interface LinkEvents {
   message(link: LinkId, message: FromSlave): void;
-  /** A message from another coordination server, which has proved that its directory is its own. */
+  /** A message from another coordination server, which has proved that it owns its store id. */
   onServer(link: LinkId, message: FromServer): void;
   /** An answer from a voter of the journal. */
   answer(link: LinkId, answer: Answer): void;
@@ -189,7 +189,7 @@ export class ControlLinks {
     return this.#known.get(id)?.link.localAddress;
   }
 
-  /** Where the other end is: an address, or nothing if it is this machine. */
+  /** The link's remote address, or '' if the other end is on this host. */
   machineOf(id: LinkId): string {
     const link = this.#known.get(id)?.link;
     const remote = link?.remoteAddress ?? '';
@@ -239,7 +239,8 @@ export class ControlLinks {
   }
 
   /**
-   * Handles a message from another coordination server. Returns false if the frame is none, or its sender is unproven.
+   * Handles a message from another coordination server. Returns false for any other frame, or an unauthenticated
+   * sender.
    */
   #tookFromServer(known: Known, frame: Buffer): boolean {
     const message = decodeFromServer(frame);

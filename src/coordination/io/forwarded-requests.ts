@@ -38,7 +38,7 @@ const librariesChange = union<LibrariesChange>({
   flush: {},
   restore: { texts: words, policy: oneOf('append', 'replace', 'flush') },
 });
-/** The steps of a move come as `PIAZZA MOVE …`. */
+/** The schema of forwarded changes. Moves are excluded, since they are forwarded as `PIAZZA MOVE …`. */
 const sharedOrder = union<Exclude<SharedOrder, { readonly kind: 'move' }>>({
   users: { change: usersChange },
   functions: { change: librariesChange },
@@ -69,7 +69,7 @@ export const CROSS_SLOT = 'CROSSSLOT';
 export const crossSlotForwardedRequestOf = ({ command, client }: CrossSlot): readonly Buffer[] =>
   [CROSS_SLOT, command, client].map((text) => Buffer.from(text));
 
-/** Decodes a forwarded order. Returns undefined for any other request, or an invalid one. */
+/** Decodes a forwarded change of cluster-wide settings. Returns undefined for other or invalid requests. */
 export function orderForwardedRequestIn([kind, json]: readonly Buffer[]): SharedOrder | undefined {
   const name = ORDER_KINDS.find((one) => one.toUpperCase() === kind?.toString());
   if (json === undefined || name === undefined) return undefined;
@@ -82,15 +82,18 @@ export function orderForwardedRequestIn([kind, json]: readonly Buffer[]): Shared
   }
 }
 
-/** Why the leader refused a forwarded order, if it did. No reply means that its version does not know the order. */
+/**
+ * Why the leader refused a forwarded change, if it did. An undefined reply means that the leader is too old to support
+ * it.
+ */
 export function refusalIn(reply: Reply | undefined): Refusal {
   if (reply === undefined) return 'the leading coordination server does not support this: upgrade it first';
   return reply instanceof Failure ? reply.text.replace(/^ERR /, '') : undefined;
 }
 
 /**
- * The client's reply to a `PIAZZA …` that was forwarded to the leader. An order may be carried out despite an error
- * reply.
+ * The client's reply to a `PIAZZA …` that was forwarded to the leader. A command that changes the cluster may have
+ * taken effect despite an error reply.
  */
 export function forwardedReplyOf(args: readonly Buffer[], reply: Reply | undefined): Reply | undefined {
   if (!(reply instanceof Failure) || !reply.text.startsWith('ERR ')) return reply;

@@ -1,6 +1,6 @@
 /**
- * What clients meet at a coordination server: the gateway on its port, with the view that is in force. That is the view of our
- * own coordinator, or of the server that leads.
+ * The client-facing part of a coordination server: its gateway, which routes by the current view. The view comes from
+ * this server's coordinator, or from the leader if this server is a standby.
  *
  *     PIAZZA …, ACL SETUSER … ─┬─ this server leads ─► observer, coordinator
  *                              └─ another one does ──► sent there, and answered from there
@@ -155,7 +155,7 @@ export class Front {
     return this.#shown.view.slaves.values();
   }
 
-  /** Takes the state that clients are shown: that of our own coordinator, or of the server that leads. */
+  /** Updates the view that clients see. It comes from this server's coordinator, or from the leader. */
   show(shown: Shown): void {
     const isAlike = isServedAlike(this.#shown.view.settings, shown.view.settings);
     this.#shown = shown;
@@ -201,7 +201,10 @@ export class Front {
     return this.#files.change(request, by);
   }
 
-  /** CONFIG REWRITE has written the users in force into this server's configuration. That is no request to change any. */
+  /**
+   * Records that CONFIG REWRITE has written the current users to this server's config file. No user changes as a
+   * result.
+   */
   adoptUsers(users: DeclaredUsers): void {
     this.#options.leader.declarer.declare({ users, isAdopted: true });
   }
@@ -250,7 +253,7 @@ export class Front {
     if (message !== undefined) this.gateway.deliver(message);
   }
 
-  /** Does what a client of another server wants from the leader. */
+  /** Runs a request that another coordination server has forwarded. */
   async run(words: readonly Buffer[], by: string): Promise<Reply | undefined> {
     const { leader, observer } = this.#options;
     if (words[0]?.toString() === REREAD) return this.#reread(words[1]?.toString());
@@ -288,8 +291,9 @@ export class Front {
     const { port } = this.gateway;
     log.info(`port ${port} is closed and opened again, with the settings of the cluster that was found`);
     try {
-      // The next gateway numbers its writes anew. With the same name, slaves would take them for those of the one before (E1).
-      // The new name is stored before the old gateway closes, so that the port is not closed while the disk is awaited.
+      // The new gateway restarts its write sequence numbers, so it needs a new name, or slaves would treat its writes
+      // as duplicates (E1). The name is stored before the old gateway closes, so that the port stays open during the
+      // disk write.
       const own = await takeDirectory(directory.store);
       await this.gateway.close();
       if (!this.#isClosed) await this.#bind(port, own);

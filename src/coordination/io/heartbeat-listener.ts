@@ -41,9 +41,9 @@ export interface HeartbeatListener {
   readonly port: number;
   /** The number of datagrams that could not be decoded. */
   malformed(): number;
-  /** The number of heartbeats that somebody else than their slave has sent. */
+  /** The number of heartbeats with an invalid signature. */
   forged(): number;
-  /** Answers a heartbeat of this start of a slave. */
+  /** Answers a heartbeat. `start` identifies the run of the slave that sent it. */
   answer(to: Address, start: Identity, answer: HeartbeatAnswer): void;
   /** Calls `done` when everything that was waiting in the socket has been passed on. */
   readOnce(done: () => void): void;
@@ -55,19 +55,17 @@ export interface HeartbeatListener {
  */
 const READ_TURNS_MAX = 256;
 
-/** An immediate that is set while sockets are being read runs before they are read again. So one turn is not enough. */
+/** `setImmediate` may fire before the sockets are polled again, so one event-loop turn is not enough. */
 const READ_TURNS_MIN = 2;
 
-/**
- * Answers that the system has not taken yet. If there are more, the network has a problem, and new ones are dropped.
- */
+/** The limit on the socket's send queue. A longer queue means a network problem, so further answers are dropped. */
 const ANSWERS_WAITING_MAX = 1_024;
 
 /** Large enough to hold the heartbeats that arrive while the main loop is stalled. The system may allow less. */
 const RECEIVE_BUFFER_BYTES = 1_048_576;
 
 export async function listenForHeartbeats(options: ListenerOptions): Promise<HeartbeatListener> {
-  // The same address that TCP is bound to under this name. Left to themselves, UDP and TCP may pick different ones.
+  // Resolve the host name as for the TCP port, or UDP and TCP might bind to different addresses.
   const isIpv6Only = options.host === ANY_IPV6_HOST;
   const { address: host, family } = await lookup(isIpv6Only ? '::' : await addressToBind(options.host));
   const socket = openUdp(family, isIpv6Only);

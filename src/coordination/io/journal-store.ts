@@ -129,7 +129,7 @@ async function openAt(dir: string, options: JournalOptions): Promise<JournalDire
 /** A journal that has the secret for signing heartbeats. */
 export type StartJournal = Journal & { readonly heartbeatSecret: string };
 
-/** The journal with which this start goes on. `known` is undefined for a new cluster. */
+/** The stored journal `known`, with this server's options applied. `known` is undefined for a new cluster. */
 export function journalOfStart(
   known: Journal | undefined,
   config: CoordinationConfig,
@@ -148,7 +148,7 @@ export function journalOfStart(
   const users = isForced ? beyondAllVersions(kept) : kept;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   const isMet = keepsMembersMin(known, isForced);
-  // A single machine has been joined by others, and one of those leads first (J14).
+  // A single-machine cluster has grown, and a new machine is the first to lead, so raise the replica count here (J14).
   const hasGrown = current.settings.replicas === 1 && isSymmetric(config);
   const replicas = hasGrown ? wanted.replicas : current.settings.replicas;
   const settings = withMembersMin({ ...current.settings, replicas }, { wanted: config.membersMin, isMet });
@@ -199,18 +199,18 @@ const keepsMembersMin = (known: Journal | undefined, isForced: boolean): boolean
 
 /** A hash of all options that change the cluster. */
 export function markOfOptions(config: CoordinationConfig, declared: DeclaredUsers | undefined): string {
-  // The users are hashed, too, without rules that change nothing, to match the marks in existing directories.
+  // The users are hashed without their no-op rules, to match the hashes stored in existing data directories.
   const marked = declared?.kind === 'replace' ? { ...declared, fullLines: undefined } : declared;
   const lines = marked && linesOf(usersBy(marked, openUsers, []));
-  // Existing marks also contain the earlier default of the script time limit. Setting that value explicitly needs
-  // another mark.
+  // Stored hashes also include the earlier default script time limit. Setting that value explicitly must change the
+  // hash.
   const { scriptTimeLimitMs = EARLIER_LIMIT.ms } = config;
   const asked = config.scriptTimeLimitMs === EARLIER_LIMIT.ms ? [EARLIER_LIMIT.ms] : [];
   const options = [clusterSettingsOf({ ...config, scriptTimeLimitMs }), lines, ...boundOf(config), ...asked];
   return createHash('sha256').update(JSON.stringify(options)).digest('hex');
 }
 
-/** The `maxmemory` options, only if set, so that the mark otherwise equals that of versions without them. */
+/** The `maxmemory` options, only if set, so that the hash otherwise matches that of versions without these options. */
 const boundOf = (config: CoordinationConfig): readonly Maxmemory[] =>
   [maxmemoryOf(config)].filter((options) => !isSameMaxmemory(options, NO_MAXMEMORY));
 
@@ -220,14 +220,14 @@ interface JournalStoreDeps {
    * (J14).
    */
   readonly areOptionsNew: boolean;
-  /** An edit of `maxmemory` and its policy that no leader has taken since the start of this server (M8). */
+  /** A change to the `maxmemory` options that no leader has applied since this server started (M8). */
   readonly edit?: MaxmemoryEdit | undefined;
   /** An operator has forced the quorum (J13). */
   readonly isForced: boolean;
   readonly warn: (text: string) => void;
 }
 
-/** What this start changes in the journal. */
+/** The journal records that this server writes when it begins to lead. */
 export const changesOfStart = (journal: StartJournal): readonly Change[] => [
   headChange(journal),
   secretChange(journal.heartbeatSecret),
@@ -308,7 +308,7 @@ function replicationOf({ replication }: CoordinationConfig): Replication {
   return found;
 }
 
-/** The cluster's part of the configuration. */
+/** The cluster-wide settings among this server's options. */
 const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
   partitions: config.partitions,
   replicas: config.replicas === 'all' ? 0 : config.replicas,
@@ -325,7 +325,9 @@ const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
   ...(config.scriptErrors === 'keep' && { scriptErrors: config.scriptErrors }),
 });
 
-/** Two settings are fixed when the cluster is created. All others are taken from this start. */
+/**
+ * Applies the `wanted` settings, except `partitions` and `replication`, which are fixed when the cluster is created.
+ */
 function withSettings(journal: Journal, wanted: ClusterSettings, warn: JournalStoreDeps['warn']): Journal {
   const { partitions, replication } = journal.settings;
   for (const [option, fixed, given] of [

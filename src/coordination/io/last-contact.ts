@@ -29,8 +29,8 @@ interface LastContactOptions {
   /** Without a file, the time is not kept across restarts. */
   readonly file: string | undefined;
   /**
-   * When a contact is confirmed: later than a leader is trusted after its last message. The file is written once per
-   * interval.
+   * A contact counts once another contact follows at least this much later. This must exceed the timeout for a silent
+   * leader. It is also the interval at which the file is written.
    */
   readonly confirmMs: number;
   /**
@@ -105,7 +105,7 @@ export class LastContact {
   }
 }
 
-/** A single server has no others that could go on without it, so it is spared the file. */
+/** A single server needs no file, since no other servers can make progress without it. */
 export const lastContactOf = (config: CoordinationConfig, voter: Voter, log: Log): LastContact =>
   new LastContact({
     file: config.coordination.length > 1 ? resolve(config.dir, FILE) : undefined,

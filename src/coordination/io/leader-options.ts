@@ -1,4 +1,4 @@
-/** What the leader election needs of its server, and tells it. */
+/** The dependencies and callbacks that a coordination server passes to the leader election. */
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
@@ -32,7 +32,7 @@ export interface LeaderOptions {
   /** Called when the leader, or the set of other servers, may have changed. */
   readonly changed: () => void;
   readonly users: (users: UsersRecord) => void;
-  /** Does what a client of another server wants from the leader. */
+  /** Runs a request that another coordination server has forwarded. */
   readonly forwardedRequest: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
   /** Called with a pub/sub message that a client of another server has published. */
   readonly published: (words: readonly Buffer[]) => void;

@@ -4,7 +4,8 @@
  *     slaves register ─► `leading/leadership.ts` ─► the journal of this start is durable ─► the coordinator begins
  *     servers connect
  *
- * Until then the coordinator shows what our own directory knows, and registrations wait, or are sent to the server that leads.
+ * Until this server leads, its state reflects the local copy of the journal, and registering slaves wait, or are
+ * redirected to the leader.
  */
 import { resolve } from 'node:path';
 
@@ -60,7 +61,7 @@ export class Leader {
   readonly #options: LeaderOptions;
   readonly #leadership: Leadership;
   readonly #peers: Peers;
-  /** The journal of this start. It changes if others have a newer one than our own directory. */
+  /** The journal with which this server would begin to lead. It is replaced if other voters have a newer journal. */
   #journal: StartJournal;
   #keyOf: KeyOf;
   readonly #journals: StartJournals;
@@ -155,7 +156,7 @@ export class Leader {
     });
   }
 
-  /** What another server that leads tells this one. */
+  /** The handlers for state that the leader sends while this server is a standby. */
   #leaderEvents(): ConstructorParameters<typeof Peers>[0]['events'] {
     return {
       follows: (leader) => {
@@ -175,9 +176,7 @@ export class Leader {
     };
   }
 
-  /**
-   * Shows the stored journal while nobody leads, since what this server read at its start, or was told, is outdated.
-   */
+  /** Falls back to the stored journal while there is no leader, since the state in memory is outdated. */
   #showOwnJournal(): void {
     if (!this.isLeading && this.elsewhere === undefined)
       this.#runner?.show(this.#journals.stored() ?? this.#journal);
@@ -211,8 +210,8 @@ export class Leader {
   }
 
   /**
-   * The gateway of another server that leads, only while it is heard. An open link is no proof: it outlasts a vanished
-   * server.
+   * The gateway address of another server that leads, as long as its messages keep arriving. An open link is not
+   * enough, since it can outlast a vanished server.
    */
   get heardLeader(): Address | undefined {
     const { elsewhere } = this;
@@ -220,7 +219,7 @@ export class Leader {
     return { host: elsewhere.advertise ?? plainHost(elsewhere.host), port: elsewhere.port };
   }
 
-  /** No other server is listed, or has ever been here. */
+  /** Whether no other coordination server is configured, or has ever connected. */
   get isAlone(): boolean {
     return isAlone(this.#peers.company) && this.reachedAt === undefined;
   }
@@ -261,7 +260,7 @@ export class Leader {
     if (leads || this.#leadership.leaderAt(now()) !== undefined) this.#lastContact.note(now(), wallNow());
   }
 
-  /** What our own directory knows, until the journal is found. */
+  /** The journal with which this server begins to lead. Before an election, it is based on the local copy. */
   get journal(): Journal {
     return this.#journal;
   }
@@ -270,7 +269,7 @@ export class Leader {
     return this.#journals.firstUsers(this.#journal);
   }
 
-  /** Takes what this server's configuration says about users. */
+  /** The receiver for the users that this server's config files declare. */
   get declarer(): Declarer {
     return this.#peers;
   }
@@ -279,12 +278,12 @@ export class Leader {
     return this.#journals.noteRewrite(step);
   }
 
-  /** The key with which this start of a slave signs its heartbeats. */
+  /** The key with which the given run of a slave signs its heartbeats. */
   keyOf(start: Parameters<KeyOf>[0]): Buffer {
     return this.#keyOf(start);
   }
 
-  /** Looks for the journal from now on. */
+  /** Connects to the other servers, and joins the election. */
   begin(runner: CoordinatorRunner): void {
     this.#runner = runner;
     this.#peers.begin();
@@ -309,7 +308,7 @@ export class Leader {
   #standBy(): void {
     if (this.isLeading) return;
     this.#noteContact();
-    // Slaves that have waited here for a leader are told of it now.
+    // Redirect the slaves that are waiting here to the leader.
     this.#sendElsewhere();
     if (now() >= after(this.#lookedAt, SIGN_EVERY_MS)) this.#lookNow();
     else this.#timer?.refresh();
@@ -417,7 +416,7 @@ export class Leader {
     if (this.#leadership.mustResign(now())) this.#lookSoon();
   }
 
-  /** This server does not hear the slaves, or is not heard by them (U5). */
+  /** Reports that UDP fails between this server and most slaves, so that it resigns if it can (U5). */
   resign(): void {
     this.#leadership.noteDeaf(now());
     if (this.#leadership.mustResign(now())) this.#lookSoon();
@@ -430,7 +429,7 @@ export class Leader {
     setTimeout(() => this.#lookNow(), RESIGN_MS).unref();
   }
 
-  /** Tells the other servers, whose gateways wait for these slaves, too. */
+  /** Forwards a notice of busy slaves to the standbys, so that their gateways extend their deadlines, too. */
   tellBusy(notice: ToSlave & { readonly kind: 'busy' }): void {
     this.#peers.standbys.tellAll(notice);
   }
@@ -479,7 +478,7 @@ export class Leader {
   }
 
   #lead(source: Source): void {
-    // While another server led, our own directory has changed.
+    // Reread the stored journal, which may have changed while another server led.
     this.#journal = this.#journals.withUsers(source === 'nobody' ? this.#journal : this.#journals.next());
     this.#peers.refuseDiverged();
     this.#leadership.commit(changesOfStart(this.#journal), () => this.#begin(source));

@@ -1,7 +1,8 @@
 /**
- * How the gateway of a coordination server exchanges messages and scripts with all other servers.
+ * Exchanges pub/sub messages and scripts between a coordination server's gateway and all other servers.
  *
- * In `piazza-server` it has no subscribers, so it stays out of the mesh. What the dashboard publishes there is relayed.
+ * In `piazza-server` this gateway has no subscribers, so it stays out of the pub/sub mesh, and messages that the
+ * dashboard publishes go through the relay.
  */
 import type { Address } from '../../common/address.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';

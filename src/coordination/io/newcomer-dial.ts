@@ -15,7 +15,10 @@ import type { SlaveRecord } from '../../common/view.ts';
 /** Long enough to survive the loss of a first packet, and well below the time that a slave waits for its answer. */
 const DIAL_MS = 2_000;
 
-/** A process that has exited refuses a connection at once. If there is no answer for this long, the window decides. */
+/**
+ * The port of an exited process refuses connections at once. After this long without an answer, the failure timeout
+ * decides.
+ */
 const PROBE_MS = 200;
 
 interface Newcomer {

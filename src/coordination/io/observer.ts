@@ -1,8 +1,8 @@
 /**
  * The observer: answers questions about the cluster, over RESP and over HTTP.
  *
- * Answers are computed from the machine's state, and only if something may have changed since the last question,
- * because dashboards and tests ask many times a second. It changes nothing itself; operators' orders are passed on.
+ * Answers are computed from the coordinator's state, and cached until that may have changed, because dashboards and
+ * tests poll many times a second. The observer changes nothing itself: it passes admin commands to the coordinator.
  */
 import { Kept } from '../reporting/kept.ts';
 import { textOf, wrongArity } from '../../redis/commands/errors.ts';
@@ -79,7 +79,9 @@ export class Observer {
     return { ...status, waiting, coordination, journal: this.#leader.keeping, ...this.#machines(status) };
   }
 
-  /** Unlike a probe, this asks nobody: a status must come at once, also if a machine is silent. */
+  /**
+   * The machines' part of the status. Unlike `/safez`, it sends no requests, so that a silent machine cannot delay it.
+   */
   #machines({ slaves }: Status): Pick<Status, 'slaves' | 'machines' | 'safety' | 'zoneSafety'> {
     const { state } = this.#runner;
     const contacts = this.#leader.roster.contacts(state);
@@ -195,7 +197,7 @@ export class Observer {
     return this.#leader.isLeading ? this.#move : orderErrorOf(LEADER_STOPS);
   }
 
-  /** Forces a quorum. This is not an order to the coordinator, which has not begun when it is needed. */
+  /** Forces a quorum. This bypasses the coordinator, which does not run without a quorum. */
   #rescue(words: readonly string[]): Reply {
     if (words.length !== 1 || words[0]?.toUpperCase() !== admin.yesGone)
       return new Failure(

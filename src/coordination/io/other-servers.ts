@@ -46,9 +46,9 @@ export interface ServerEvents {
   greeting(): readonly FromServer[];
   /** The periodic message that shows the others that this server is alive. */
   sign(): FromServer;
-  /** The server at the address `server` has sent a question to our voter. */
+  /** The server at the address `server` has sent a request to our voter. */
   asked(server: string, question: Question, answer: (answer: Answer) => void): void;
-  /** `host`: the address that the link has reached. */
+  /** A message from `server` has arrived. `host`: the remote address of the link. */
   told(server: string, message: ToServer | ToSlave, host: string): void;
   lost(server: string): void;
   /** A forced quorum has gone on without this server (J13). */
@@ -64,7 +64,7 @@ interface Other {
   readonly redial: Redial;
   link?: Link | undefined;
   store?: StoreId | undefined;
-  /** The directory that is believed to be behind this host name. For a while DNS may lead to another one. */
+  /** The store id of the server expected at this host name. Stale DNS may lead to another server for a while. */
   expected?: StoreId;
   /** When the server last sent anything. */
   heardAt: Instant;
@@ -75,12 +75,12 @@ const isLinkedTo = (other: Other, store: StoreId): boolean =>
 
 type Attended = ToServer & { readonly kind: 'attended' };
 
-/** Another server that the settings name. `store`: the directory that has last answered there. */
+/** Another configured server. `store`: the store id of the server that last answered at its address. */
 export type ListedServer = Readonly<Pick<Other, 'address' | 'store'>>;
 
 interface OtherServersOptions {
   readonly own: StoreId;
-  /** All coordination servers that the settings name, this one perhaps among them. */
+  /** All configured coordination servers, possibly including this server. */
   readonly servers: readonly Address[];
   /** This server's index in `servers`, judged by its own addresses; -1 if it is not listed. */
   readonly place: number;
@@ -92,7 +92,7 @@ interface OtherServersOptions {
 export class OtherServers {
   readonly #options: OtherServersOptions;
   readonly #others = new Map<string, Other>();
-  /** The unreachable servers by address, each with the directory that last answered there. */
+  /** The unreachable servers by address, each with its last known store id. */
   readonly #absent = new Map<string, StoreId | undefined>();
   #begunAt: Instant = FOREVER;
   #place: number;
@@ -105,7 +105,7 @@ export class OtherServers {
     this.#place = options.place;
   }
 
-  /** A server that is not in its own list comes after all of them. */
+  /** This server's position in the configured list. An unlisted server comes last. */
   get company(): Company {
     const { 0: first, length: servers } = this.#options.servers;
     if (first === undefined) return ALONE;
@@ -117,7 +117,7 @@ export class OtherServers {
     return this.#absent;
   }
 
-  /** The directories of the servers to which there is a link. */
+  /** The store ids of the connected servers. */
   get stores(): readonly StoreId[] {
     return [...this.#others.values()].flatMap(({ link, store }) => (link && store) ?? []);
   }
@@ -147,13 +147,15 @@ export class OtherServers {
     for (const other of [...this.#others.values()]) this.#forget(other);
   }
 
-  /** Starts to dial a discovered server, unless its directory `store` is known already. */
+  /** Starts to dial a discovered server, unless its store id is known already. */
   meet(store: StoreId, address: Address): void {
     const isKnown = [...this.#others.values()].some((other) => other.store === store);
     if (!isKnown && store !== this.#options.own && this.#others.size < SERVERS_MAX) this.#add(address, true);
   }
 
-  /** The host at which the server with this directory has answered us. Its own links may come from another address. */
+  /**
+   * The host at which we have reached the server with this store id. Its outgoing links may come from another address.
+   */
   hostOf(store: StoreId): string | undefined {
     return [...this.#others.values()].find((other) => other.store === store)?.address.host;
   }
@@ -266,13 +268,14 @@ export class OtherServers {
   }
 
   /**
-   * Notes who has answered for a name (I18), and returns whether the link should be dropped because that is the server of another
-   * name. The wrong server is kept only while the name has no further address to try, and no other link reaches that server.
+   * Records which server answered at a host name (I18). Returns true if DNS led to the wrong server, and the link
+   * should be dropped. Such a link is kept only if the name has no further address to try, and no other link reaches
+   * that server.
    */
   #isMisled(link: Link, other: Other, { store, entry }: Attended): boolean {
     if (store === this.#options.own) return false;
     const claimed = isName(other.address.host) ? this.#listedAs(entry) : undefined;
-    // Servers of earlier releases do not send their list entry, so they are recognised by their directories.
+    // Servers of earlier releases do not send their list entry, so they are recognised by store id.
     const known = claimed ?? [other, ...this.#listed].find(({ expected }) => expected === store);
     if (known === other) link.noteProven();
     if (known === other || (known === undefined && link.notePlausible())) {
@@ -323,7 +326,7 @@ export class OtherServers {
     if (this.#place < 0) this.#place = place;
   }
 
-  /** Shows the others that this one is there, when that is due. Called whenever this server is awake anyway. */
+  /** Sends keep-alives when they are due, and drops silent links. It has no timer: the periodic check calls it. */
   giveSigns(): void {
     if (now() < after(this.#signedAt, SIGN_EVERY_MS)) return;
     this.#signedAt = now();

@@ -1,10 +1,10 @@
 /**
- * The other coordination servers, leader or standbys, as this one meets them:
+ * This server's connections to the other coordination servers. Each pair of servers has two links:
  *
  *     their link to us ─► Standbys    what we tell them while we lead
  *     our link to them ─► Standby       what they tell us while they do
  *
- * Both links carry what decides who leads (`leading/leadership.ts`).
+ * Both links carry election messages (`leading/leadership.ts`).
  */
 import { randomBytes } from 'node:crypto';
 
@@ -66,9 +66,9 @@ export interface PeersOptions {
   readonly ports: () => ServerPorts;
   readonly usage: () => Usage | undefined;
   readonly declarations: HeardDeclarations;
-  /** The users that the servers' configurations declare have changed. */
+  /** Called when the users that the servers' config files declare have changed. */
   readonly declared: (all: Declarations) => void;
-  /** Another server has sent a question to our voter. */
+  /** Called when another server has sent a request to our voter. */
   readonly asked: () => void;
   /** Our link to another server has ended. */
   readonly lost: () => void;
@@ -94,9 +94,9 @@ export class Peers {
   readonly standbys: Standbys;
   readonly standby: Standby;
   readonly #others: OtherServers;
-  /** Why servers that have come here were refused. */
+  /** The reasons for refusing servers that have been logged already. */
   readonly #strangers = new Set<string>();
-  /** Each slave that runs in the process of another server, with that server's directory. */
+  /** Each slave that runs in the process of another server, with that server's store id. */
   readonly #besides = new Map<SlaveId, StoreId>();
   readonly #histories = new Map<LinkId, EpochHistory>();
   #isLed = false;
@@ -218,7 +218,7 @@ export class Peers {
     this.#others.close();
   }
 
-  /** All others are told whether this server hears a leader. */
+  /** Tells all other servers whether this server is in contact with a leader. */
   hears(isLed: boolean): void {
     this.#isLed = isLed;
     this.#others.tellAll(this.#sign());
@@ -230,7 +230,7 @@ export class Peers {
 
   #sign(): FromServer {
     const usage = this.#options.usage();
-    // Without links, the store may be closed.
+    // Without links this server may be shutting down, so do not read its store, which may be closed.
     const history = this.#others.reached.length === 0 ? undefined : this.#options.history();
     return {
       kind: 'hears',
@@ -354,9 +354,11 @@ export class Peers {
 
   /**
    * The reason to refuse a server whose metadata log has diverged from ours through a forced quorum: neither log may
-   * replace the other (J13). A machine whose slave was accepted is exempt, since it has no data that needs its own log.
-   * A server that is ahead does not lead while it reaches a forced quorum with a leader, so its slaves go there, and
-   * are stopped.
+   * replace the other (J13). A server whose slave has already registered here is exempt, since none of its data depends
+   * on its own log.
+   *
+   * If this server is the one with the lost changes, and the forced quorum has a leader, this server resigns. Its
+   * slaves then go to that leader, which stops them.
    */
   #divergenceOf({ history: theirs, beside, isLed }: ServerHello): string | undefined {
     const { history, isRegistered, leadership } = this.#options;
@@ -371,8 +373,8 @@ export class Peers {
   }
 
   /**
-   * Whether we know changes that the other server's forced quorum has lost. It may have received that log since its
-   * hello.
+   * Whether this server knows changes that the other server's forced quorum has lost. This is checked repeatedly, since
+   * the other server may receive the forced quorum's log after connecting.
    */
   #isAheadOf(theirs: EpochHistory | undefined): boolean {
     const ours = theirs && this.#options.history();

@@ -3,8 +3,8 @@
  *
  *     probe ─► standby ── PROBE ──► leader ── `sure` ──► every slave and server ── `is-sure` ──► decision
  *
- * Invariant: a probe succeeds only on answers to a question that was sent after the probe came. A link keeps its order, so
- * whoever had begun to stop by then has said so first, and whoever had died does not answer.
+ * Invariant: a probe succeeds only on answers to a leadership check that was sent after the probe arrived. Links
+ * preserve order, so a process that was already stopping has reported that first, and a dead process does not answer.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -54,7 +54,10 @@ export class Probes {
     this.#leader = leader;
   }
 
-  /** Anybody may probe. So one of each kind runs at a time, and all that come meanwhile share the next. */
+  /**
+   * Probes need no login, so their cost is bounded: one of each kind runs at a time, and later requests share the next
+   * run.
+   */
   whyNot(probe: Probe): Promise<Verdict> {
     const last = this.#last.get(probe) ?? Promise.resolve(undefined);
     if (this.#waiting.has(probe)) return last;

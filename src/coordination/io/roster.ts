@@ -1,8 +1,8 @@
 /**
- * Who is there, for the status and the probes: all coordination servers and slaves, where they run, and who has answered.
+ * Lists all coordination servers and slaves for the status and the probes: where they run, and whether they respond.
  *
- * To find out who is there *now*, the leader asks everybody the question by which it makes sure that it leads (J8). Programs of
- * earlier versions answer that, too.
+ * To learn which of them respond right now, the leader sends each a leadership check (J8), which earlier versions
+ * answer, too.
  */
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
@@ -59,7 +59,7 @@ export class Roster {
   readonly #version = packageVersion();
   readonly #usages = new Usages();
   readonly #seen = new Map<StoreId, Seen>();
-  /** The last question that was answered on each link. */
+  /** The last leadership check that was answered on each link. */
   readonly #answers = new Map<LinkId, Omit<Asked, 'kind'>>();
 
   constructor(options: RosterOptions) {
@@ -82,7 +82,7 @@ export class Roster {
   }
 
   answered(link: LinkId, answer: Answer): void {
-    // A question with the number 0 only tells a non-voting server who leads, so its answer is ignored.
+    // A check with the number 0 only tells a non-voting server who leads, so its answer is ignored.
     if (answer.kind === 'is-sure' && answer.number > 0) this.#answers.set(link, answer);
   }
 
@@ -105,7 +105,10 @@ export class Roster {
     return question;
   }
 
-  /** Without a question, everybody who is connected counts as heard and up to date. */
+  /**
+   * All servers and slaves, and whether each has answered the leadership check `question`. If no check is given, every
+   * connected process counts as responsive and up to date.
+   */
   contacts({ view, sessions }: State, question?: Asked): Contacts {
     const slaves = [...view.slaves.values()].map(({ id, host }) => {
       const contact = this.#contactAt(sessions.get(id)?.link, question);
@@ -141,7 +144,7 @@ export class Roster {
   /** The connected servers, under their listed names if they have one, followed by the listed servers that are down. */
   #others(view: View, question: Asked | undefined): readonly ServerContact[] {
     const missing = new Set(this.#options.listed());
-    // A server may have called twice, by our name and by our address, and may close either link.
+    // A server may have connected twice, by our host name and by our IP address, and may close either link.
     const servers = this.#options.leadership.callers.all.filter(([, caller]) => isServer(caller));
     const links = new Map(servers.map(([link, { voter }]) => [voter?.store, link]));
     const connected = [...this.#seen].flatMap(
@@ -166,8 +169,8 @@ export class Roster {
   }
 
   /**
-   * Guesses the host and slave of a server that has not connected since our start. A piazza-server's peers are
-   * piazza-servers.
+   * Guesses the host and slave of a server that has not connected since our start. If this server is a `piazza-server`,
+   * the other is assumed to be one, too.
    */
   #guessed(address: Address, { slaves }: View): Pick<Seen, 'host' | 'beside'> {
     const { host, port } = address;

@@ -1,5 +1,5 @@
 /**
- * What a standby knows from the leader, and asks it for its clients.
+ * The standby's side: holds the state received from the leader, and forwards clients' requests to the leader.
  *
  * Several servers may claim to lead, because one was replaced and has not heard of it. The highest term counts.
  */

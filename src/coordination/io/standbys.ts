@@ -1,6 +1,6 @@
 /**
- * The standbys: other coordination servers that follow this one. While it leads, they are told all that their
- * gateways need, and bring what their clients want from the leader.
+ * The leader's side of its standbys (the other coordination servers): sends them the state that their gateways need,
+ * and runs the client requests that they forward.
  */
 import { formatAddress, plainHost } from '../../common/address.ts';
 import { now } from '../../common/io/clock.ts';
@@ -51,7 +51,7 @@ export interface StandbysOptions {
   readonly forwardedRequest: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
 }
 
-/** The gateway of another server, and that server's directory. */
+/** The gateway of another server, and that server's store id. */
 export type OtherGateway = Pick<ServerHello, 'port' | 'meshName'> & { readonly store: StoreId };
 
 interface AttachedStandby {
@@ -123,7 +123,7 @@ export class Standbys {
   #greet(link: LinkId, serverHello: ServerHello): void {
     const { keeper: voter, port, peerPort, sentinelPort, advertise } = serverHello;
     const host = this.#options.hostOf(link);
-    // We have called ourselves, to find our place in the list.
+    // This server has dialled itself, which is how it finds its own entry in the list of servers.
     if (voter.store === this.#options.own) return;
     const place = { store: voter.store, host, port: peerPort };
     const front = { host: advertise ?? plainHost(host), port, sentinelPort };

@@ -1,7 +1,8 @@
 /**
- * The journal with which this server begins to lead. Its options change the cluster only if it was started with other ones than
- * before: a server that takes over changes no setting (J14). The users follow the configurations of all servers (S4), and an
- * edited `maxmemory` goes to the first leader after the start, whichever server that is (M8).
+ * Prepares the journal with which this server begins to lead. The server's options change the cluster's settings only
+ * if they differ from those of its previous run, so a mere takeover changes nothing (J14). The users come from the
+ * config files of all servers (S4). A changed `maxmemory` option is sent to the first leader after the start, whichever
+ * server that is (M8).
  */
 import { resolve } from 'node:path';
 
@@ -63,7 +64,7 @@ export class StartJournals {
    * A pending edit of the `maxmemory` options, kept until a leader has applied it or a later change has replaced it.
    */
   #edit: MaxmemoryEdit | undefined;
-  /** The `maxmemory` that was in force when this start first heard a leader. */
+  /** The `maxmemory` that was in force when this server first heard from a leader after starting. */
   #first: Maxmemory | undefined;
   /** True from an operator's `force-quorum` until this server leads. */
   #isForced = false;
@@ -96,7 +97,7 @@ export class StartJournals {
     return journalIn(directory.store, resolve(config.dir));
   }
 
-  /** The stored journal, as this start changes it. */
+  /** The stored journal, with this server's options applied. */
   next(): StartJournal {
     const { config, log } = this.#options;
     const known = this.stored();
@@ -109,8 +110,8 @@ export class StartJournals {
   }
 
   /**
-   * The users in force here until somebody leads. Undefined for a new server without a password, since the others may
-   * have one.
+   * The users in force here until there is a leader. Undefined for a new server without a password, since the cluster
+   * that it joins may require a password.
    */
   firstUsers(journal: Journal): Users | undefined {
     const { config, directory } = this.#options;
@@ -146,7 +147,7 @@ export class StartJournals {
     this.#isForced = true;
   }
 
-  /** This server leads, and the cluster goes by its options. */
+  /** Records that this server now leads, and that its options have been applied to the cluster. */
   begun(): void {
     this.#isForced = false;
     this.#settle();
@@ -180,7 +181,10 @@ export class StartJournals {
     void this.#keep();
   }
 
-  /** The `maxmemory` that CONFIG REWRITE writes is no change of the options (M8). The step is durable when the promise resolves. */
+  /**
+   * Records a step of CONFIG REWRITE, so that the next start does not mistake the rewritten `maxmemory` for an
+   * operator's edit (M8). Resolves when the step is durable.
+   */
   noteRewrite(step: RewriteStep): Promise<void> {
     this.#writing = step.kind === 'writing' ? step.settled : undefined;
     if (step.kind === 'written') {

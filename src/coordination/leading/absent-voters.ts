@@ -1,9 +1,10 @@
 /**
- * Decides which unreachable voters keep their vote: coordination servers do, while fewer of them are connected than the
- * list of servers names (J15).
+ * Decides which unreachable voters keep their vote. An absent coordination server keeps its vote as long as fewer
+ * servers are connected than are configured (J15).
  *
- * The journal names directories, and not what runs in them. So a server remembers who has left it. Of a voter that was
- * away when it started it knows nothing, and takes it for a coordination server unless all missing ones are accounted for.
+ * The journal identifies voters by store id, and does not say which of them are coordination servers. So this server
+ * remembers that for each voter that disconnects. A voter that has not connected since this server started is assumed
+ * to be a coordination server, unless all missing servers are already accounted for.
  */
 import type { StoreId } from '../../common/ids.ts';
 import { votersOf, type List } from '../../common/journal/votes.ts';
@@ -13,11 +14,11 @@ import type { Candidate } from './voter-choice.ts';
 export interface Presence {
   /** The current lists of voters. */
   readonly lists: readonly List[];
-  /** The directories that could keep the journal now, our own among them. */
+  /** The connected servers and slaves that could be voters now, including this server. */
   readonly candidates: readonly Candidate[];
   /** The other coordination servers that are connected. */
   readonly servers: readonly Caller[];
-  /** How many coordination servers the list names. */
+  /** The number of configured coordination servers. */
   readonly listed: number;
 }
 
@@ -25,7 +26,7 @@ export class AbsentVoters {
   /** Disconnected voters, as they last described themselves. Only those with a vote are kept, so there are few. */
   readonly #left = new Map<StoreId, Caller>();
 
-  /** The link of a caller has ended. */
+  /** Records that a server or slave has disconnected. */
   left(caller: Caller, lists: readonly List[]): void {
     if (caller.voter !== undefined) this.#left.set(caller.voter.store, caller);
     const voters = votersOf(lists);
@@ -36,7 +37,7 @@ export class AbsentVoters {
     return [...this.#left.values()];
   }
 
-  /** The absent coordination servers that stay candidates. */
+  /** The absent coordination servers that remain eligible as voters. */
   keptCandidatesOf({ lists, candidates, servers, listed }: Presence): readonly Candidate[] {
     const missing = listed - candidates.filter((candidate) => candidate.isServer).length;
     if (missing <= 0) return [];
@@ -46,7 +47,7 @@ export class AbsentVoters {
     const isReplaced = (voter: StoreId): boolean =>
       servers.some(({ name }) => name === this.#left.get(voter)?.name);
     const sure = away.filter((voter) => this.#wasServer(voter) && !isReplaced(voter));
-    // A name proves little: behind NAT several servers may have the same.
+    // A connected server with the same name need not be a replacement: behind NAT, several servers may share a name.
     const possible = away.filter((voter) => !this.#left.has(voter) || this.#wasServer(voter));
     return (sure.length >= missing ? sure : possible).map((voter) => ({
       voter,

@@ -1,4 +1,7 @@
-/** The connected slaves and coordination servers that are voters of the metadata log (journal), or could be. */
+/**
+ * Tracks the callers: the slaves and coordination servers that have connected to this server. They are the actual and
+ * potential voters of the metadata log (journal).
+ */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { votersOf, type List } from '../../common/journal/votes.ts';
 import type { VoterClaim, Program, Registration } from '../../common/message/control.ts';
@@ -9,7 +12,7 @@ export interface Caller {
   /** The name in messages for operators. */
   readonly name: string;
   readonly clusterId: string | undefined;
-  /** Undefined for a slave without a disk, or of an earlier version. */
+  /** The identity and state of the caller's voter. Undefined for a slave without a disk, or of an earlier version. */
   readonly voter: VoterClaim | undefined;
   /** The machine on which the caller runs. */
   readonly machine: string;
@@ -21,7 +24,9 @@ export interface Caller {
   /** The caller's program version. Undefined for a slave of an earlier version. */
   readonly program: Program | undefined;
   readonly since: Instant;
-  /** Whether the caller hears a leader, and so would support nobody else (J9). A slave that calls here hears none. */
+  /**
+   * Whether the caller is in contact with a leader, and so would vote for nobody else (J9). Always false for slaves.
+   */
   isLed: boolean;
 }
 
@@ -58,7 +63,10 @@ export class Callers {
     );
   }
 
-  /** Slaves that belong to a cluster whose journal others may keep. */
+  /**
+   * The connected slaves that already belong to a cluster, and can be voters. Their cluster's journal may exist
+   * elsewhere.
+   */
   get members(): readonly SlaveId[] {
     return this.registrations
       .filter(([, { clusterId, keeper: voter }]) => clusterId !== undefined && voter !== undefined)

@@ -1,4 +1,6 @@
-/** Which directories could be voters of the metadata log: our own, those of other servers, and those of slaves that are alive. */
+/**
+ * Lists the candidates for a vote in the metadata log: this server, the other coordination servers, and live slaves.
+ */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { votersOf, type List } from '../../common/journal/votes.ts';
 import type { View } from '../../common/view.ts';

@@ -1,4 +1,4 @@
-/** Where this server stands in the list of all coordination servers. */
+/** This server's position in the configured list of coordination servers. */
 export interface Company {
   /**
    * This server's index. Only the server at 0 founds a new cluster. A server that is not listed comes after the last.
@@ -6,7 +6,7 @@ export interface Company {
   readonly place: number;
   /** The number of servers in the list. */
   readonly servers: number;
-  /** The name of our link to the first server. */
+  /** The address of the first server in the list. */
   readonly first?: string;
 }
 

@@ -1,10 +1,10 @@
 /**
- * The election timer: whether a coordination server hears a leader, and when it may become a candidate (J9).
+ * The election timer: tracks whether this server hears from a leader, and when it may campaign (J9).
  *
  *     led ──(a silent window, or the link has ended)──► free ──(its turn among the servers)──► may stand
  *
- * Whoever supports a candidate gives it some time, too. Otherwise the next server would stand against it. A vote waits for a
- * disk, however slow, so all waits back off while term after term elects nobody.
+ * A server that votes for a candidate also delays its own campaign, so as not to compete with that candidate. Votes
+ * must be written to disk, which may be slow, so all timeouts back off while successive terms elect no leader.
  */
 import { after, FOREVER, type Instant, LONG_AGO, NEVER } from '../../common/time.ts';
 
@@ -41,7 +41,10 @@ export class Hearing {
   changedAt = LONG_AGO;
   #heard: { readonly server: string; readonly until: Instant; readonly isLeader: boolean } | undefined;
   #freeSince: Instant;
-  /** The server that was heard last, and is gone. If it is first in the list, the others do not wait for its turn. */
+  /**
+   * The leader or candidate with which contact was last lost. If it is first in the list, its turn to campaign is
+   * skipped.
+   */
   #gone: string | undefined;
   #term: number | undefined;
   /** How many terms have begun since there was a leader. */
@@ -50,8 +53,8 @@ export class Hearing {
   readonly #slackMs: () => number;
 
   /**
-   * `chance`: a random number below 1, which separates servers with the same place in the list. `slackMs`: by how much
-   * each wait is longer at present (U9).
+   * `chance`: a random number below 1, which breaks ties between servers with the same index in the list. `slackMs`:
+   * the extra time currently added to each timeout because of CPU starvation (U9).
    */
   constructor(startedAt: Instant, chance: number, slackMs = (): number => 0) {
     this.#slackMs = slackMs;
@@ -59,25 +62,28 @@ export class Hearing {
     this.#chance = chance;
   }
 
-  /** A server shows that it leads. */
+  /** Records a message from the leader `server`, and restarts the election timer. */
   heard(server: string, now: Instant, failureTimeoutMs: number): void {
     if (this.#heard?.server !== server || !this.#heard.isLeader) this.changedAt = now;
     this.#heard = { server, until: after(now, failureTimeoutMs), isLeader: true };
   }
 
-  /** `term`: the highest that this server has voted in. `hasLeader`: it leads, or hears who does. */
+  /**
+   * Counts elections for the backoff. `term`: the highest term that this server has voted in. `hasLeader`: whether this
+   * server leads, or hears from a leader.
+   */
   noteTerm(term: number, hasLeader: boolean): void {
     if (hasLeader) this.#elections = 0;
     else if (term > (this.#term ?? term)) this.#elections += 1;
     this.#term = term;
   }
 
-  /** By how much each wait of an election is longer at present. */
+  /** The extra time added to each election timeout after repeated failed elections. */
   get backoffMs(): number {
     return this.#elections < 2 ? 0 : Math.min(BACKOFF.maxMs, BACKOFF.firstMs * 2 ** (this.#elections - 2));
   }
 
-  /** We have supported a server that wants to lead. */
+  /** Records that this server has voted for the candidate `server`. */
   supported(server: string, now: Instant): void {
     this.#heard = { server, until: after(now, CANDIDATE_MS), isLeader: false };
   }
@@ -96,7 +102,7 @@ export class Hearing {
     this.#freeSince = now;
   }
 
-  /** The leader that we hear, or the candidate that we have supported. */
+  /** The leader that this server hears from, or the candidate that it has just voted for. */
   whom(now: Instant): string | undefined {
     // Count the wait from now, not from when the silence began: a paused server has not yet read what arrived
     // meanwhile.
@@ -104,7 +110,7 @@ export class Hearing {
     return this.#heard?.server;
   }
 
-  /** When the server that we hear times out, unless it is heard again. */
+  /** When the current leader or candidate times out, unless another message from it arrives. */
   get quietUntil(): Instant {
     return this.#heard === undefined ? NEVER : after(this.#heard.until, this.#slackMs() + this.backoffMs);
   }
@@ -116,7 +122,7 @@ export class Hearing {
   }
 
   /**
-   * When this server may become a candidate, if it hears nobody until then. `last`: its last, unsuccessful candidacy.
+   * When this server may campaign, unless a leader or candidate contacts it first. `last`: its last failed campaign.
    */
   standsAt(now: Instant, { place, first }: Places, last?: LastCandidacy): Instant {
     if (this.whom(now) !== undefined) return FOREVER;

@@ -1,4 +1,6 @@
-/** The status of the metadata quorum: its voters, which must not be lost now, and what it waits for. */
+/**
+ * The status of the metadata quorum: its voters, the voters whose loss would break it, and why it is missing, if it is.
+ */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { areMajority, votersOf, type List } from '../../common/journal/votes.ts';
 import type { Keeping } from '../../common/message/admin.ts';
@@ -8,7 +10,7 @@ interface VoterPlace {
   readonly machine: string;
 }
 
-/** `placeOf`: undefined if the voter cannot be reached. */
+/** Builds the quorum's status. `placeOf` returns undefined for an unreachable voter. */
 export function keepingOf(
   lists: readonly List[],
   placeOf: (voter: StoreId) => VoterPlace | undefined,
@@ -18,7 +20,7 @@ export function keepingOf(
   const here = new Map(all.flatMap((voter) => [[voter, placeOf(voter)] as const]));
   const places = [...here.values()].filter((place) => place !== undefined);
   const hasMachines = new Set(places.map(({ machine }) => machine)).size > 1;
-  // With one machine, only its directories can be lost one by one.
+  // Voters on the same host fail together. If all share one host, consider the failure of each voter separately.
   const isLost = (one: VoterPlace, other: VoterPlace): boolean =>
     hasMachines ? one.machine === other.machine : one === other;
   const isNeeded = (lost: VoterPlace): boolean =>
@@ -41,7 +43,7 @@ interface Company {
   readonly isHere: (voter: StoreId) => boolean;
   /** The connected slaves that belong to a cluster. */
   readonly members: readonly SlaveId[];
-  /** How many coordination servers there are, and how many of them are here. */
+  /** The number of configured coordination servers, and how many of them are reachable. */
   readonly servers: { readonly all: number; readonly here: number };
 }
 

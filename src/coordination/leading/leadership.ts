@@ -5,10 +5,12 @@
  *     servers connect      │                and hears no leader
  *                          └─ nobody knows a journal ─► a new cluster
  *
- * Several servers show each other whether they hear a leader (J9). One that leads, and hears no majority, steps aside (J10).
+ * Servers tell each other whether they hear from a leader (pre-vote, J9). A leader that gets no answers from a majority
+ * steps down (J10).
  *
- * Slaves of a cluster whose directory was lost may still be on their way to us. So a new cluster begins only when somebody
- * needs one, and never while a slave is here that belongs to another.
+ * If this server has lost its data directory, slaves of the existing cluster may not have connected yet. So a new
+ * cluster is founded only when a slave or an operator needs it, and never while a slave of an existing cluster is
+ * connected.
  */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import type { Answer, Voter, Question } from '../../common/journal/voter.ts';
@@ -41,8 +43,8 @@ const FOUNDING_MS = 1_000;
 const BOOTSTRAP_DELAY_MS = 60_000;
 
 /**
- * The statements that a leader makes without a change of the journal. It must first be sure that nobody else leads
- * (J8).
+ * Whether a quorum must confirm the leadership before this message is sent. That applies to decisions which a leader
+ * announces without writing to the journal (J8).
  */
 export const needsQuorumCheck = (message: ToSlave): boolean =>
   message.kind === 'confirmed' ||
@@ -61,16 +63,16 @@ const FAILURE_TIMEOUT_MS = 1_000;
 /** A leader that no majority has answered for this many failure timeouts steps down (J10). */
 const UNHEARD_TIMEOUTS = 2;
 
-/** How often to look for the journal, and whether other directories should keep it. */
+/** The interval of the periodic check of the election and the set of voters. */
 const LOOK_EVERY_MS = 400;
 
 /** The shorter interval while voters come, go or are silent, since the journal then survives fewer failures. */
 const LOOK_SOON_MS = 200;
 
 /**
- * While nobody leads, slaves go from server to server, and those that are voters must meet at one. So they wait longest
- * at the server with the lowest store id. At other servers the wait is cut by `SHORTER_MS` if the server has no
- * journal, and otherwise by a share of `SPREAD_MS` that differs for each slave.
+ * While there is no leader, slaves try one server after another, and an election needs the voters among them to gather
+ * at the same server. So slaves wait longest at the server with the lowest store id. Other servers shorten the wait: by
+ * `SHORTER_MS` if they have no journal, and otherwise by a fraction of `SPREAD_MS` that differs for each slave.
  */
 const SHORTER_MS = 3_000;
 const SPREAD_MS = 2_000;
@@ -79,24 +81,24 @@ const SPREAD_MS = 2_000;
 const GOLDEN = 0.618_034;
 
 /**
- * A leader is heard every `LOOK_EVERY_MS`. Servers must wait longer than that, however short the slaves' failure
- * timeout is.
+ * The minimum election timeout, however short the slaves' failure timeout is. A leader contacts the other servers only
+ * every `LOOK_EVERY_MS`.
  */
 const FAILURE_TIMEOUT_MS_MIN = 2.5 * LOOK_EVERY_MS;
 
 /**
- * For this long, a server without a journal defers to one that has just connected with it, and perhaps with new options
- * (J14).
+ * How long a server without a journal delays its campaign after a server with a journal has connected. The latter
+ * should lead, since it may have been restarted with new options (J14).
  */
 const DEFERENCE_MS = 3_000;
 
 export interface LeadershipOptions {
   readonly own: Voter;
-  /** The cluster of the journal in our own directory. */
+  /** The cluster id in this server's own copy of the journal. */
   readonly clusterId: string | undefined;
-  /** Names this start of the server. */
+  /** A unique id for this run of the server. */
   readonly leader: string;
-  /** How many directories are to keep the journal. */
+  /** The target number of voters (replicas of the journal). */
   readonly most: number;
   readonly startedAt: Instant;
   /** Whether our directory has held a journal that was damaged. If so, this server never founds a cluster (I15). */
@@ -111,7 +113,7 @@ export interface LeadershipOptions {
   readonly chance: number;
   /** How much longer than usual answers may take, because this machine is starved (U9). */
   readonly slackMs?: () => number;
-  /** Whether somebody needs a cluster although there are no slaves yet. */
+  /** Whether an admin command is waiting, which justifies founding a cluster before any slave has registered. */
   readonly isWanted: () => boolean;
   readonly ask: (link: LinkId, question: Question) => void;
   readonly callbacks: Omit<LeadingCallbacks, 'isLed' | 'slackMs'> & {
@@ -129,13 +131,13 @@ export class Leadership {
   readonly #resigning: Resigning;
   /** Whether this server hears a leader, as the other servers were last told. */
   #isLed = false;
-  /** The term of this server's leadership, and when it sent the last question that a majority has answered. */
+  /** This leader's term, and when it sent the last leadership check that a majority has answered. */
   #heard: { readonly term: number; readonly at: Instant };
   #isLooking = false;
   #view: View | undefined;
   /** The voters with which we are in contact, and over which link. */
   #greeted: ReadonlyMap<StoreId, LinkId> = new Map();
-  /** When a new cluster begins if nobody knows a journal. */
+  /** The earliest time at which a new cluster may be founded. */
   #foundsAt: Instant;
   /** Drained slaves that wait to be released as voters. */
   #partings: readonly Parting[] = [];
@@ -154,7 +156,7 @@ export class Leadership {
     });
   }
 
-  /** Only for reading. */
+  /** A read-only view of the election state. */
   get leading(): Pick<Leading, 'isLeading' | 'isSettled' | 'lists' | 'term' | 'asked' | 'isSure'> {
     return this.#leading;
   }
@@ -163,7 +165,7 @@ export class Leadership {
     return this.#callers;
   }
 
-  /** When a leader last came or went. A failover can only begin then, so requests wait anew (U8). */
+  /** When a leader last came or went. Failovers need a leader, so request timeouts restart at this time (U8). */
   get changedAt(): Instant {
     return this.#hearing.changedAt;
   }
@@ -237,7 +239,10 @@ export class Leadership {
     return !isAlone(this.#options.company()) || this.#callers.servers.length > 0;
   }
 
-  /** The first server begins a cluster, if a majority of all knows none (J12). */
+  /**
+   * Whether this server may found a cluster: it is first in the list, and a majority of servers belong to no cluster
+   * (J12).
+   */
   get #mayFound(): boolean {
     const { place, servers } = this.#options.company();
     const ignorant = this.#callers.servers.filter(([, { clusterId }]) => clusterId === undefined);
@@ -245,8 +250,8 @@ export class Leadership {
   }
 
   /**
-   * Whether slaves of a cluster wait here, while we have no journal to show for it. The first server must not found
-   * another.
+   * Whether slaves of an existing cluster are connected while this server has no journal. The first server cannot see
+   * these slaves, and must be kept from founding a second cluster.
    */
   get #hidesCluster(): boolean {
     return !this.#options.own.mark.isWhole && this.#callers.members.length > 0;
@@ -256,7 +261,7 @@ export class Leadership {
     return Math.max(FAILURE_TIMEOUT_MS_MIN, this.#view?.settings.windowMs ?? FAILURE_TIMEOUT_MS);
   }
 
-  /** Whether this server leads and is heard, or hears another leader. */
+  /** Whether this server leads with a quorum, or is in contact with another leader or a candidate. */
   #hearsAny(now: Instant): boolean {
     return this.isHeard(now) || this.#hearing.whom(now) !== undefined;
   }
@@ -272,7 +277,7 @@ export class Leadership {
     return after(askedAt, timeouts * (this.#failureTimeoutMs + (this.#options.slackMs?.() ?? 0)));
   }
 
-  /** Shows all others that this server leads, and steps down unless a majority answers. */
+  /** Sends a leadership check to all voters and servers. Steps down if no majority has answered for too long (J10). */
   #askAround(now: Instant): void {
     if (!this.#hasOthers) return;
     const { term, lists } = this.#leading;
@@ -291,8 +296,9 @@ export class Leadership {
   }
 
   /**
-   * Postpones founding a new cluster. The delay is long if members of a cluster are connected: the rest may take a
-   * while, and all disconnect now and then meanwhile. It is short for slaves at another server, or a leader, which come
+   * Postpones founding a new cluster while there are signs of an existing cluster. The delay is long if members of that
+   * cluster are connected here: the other members may be slow to arrive, and waiting members disconnect now and then.
+   * The delay is short if there is only a report of a leader, or of slaves at another server, since they will connect
    * here soon.
    */
   #awaitCluster(now: Instant): void {
@@ -319,7 +325,7 @@ export class Leadership {
     return this.#leading.isLeading ? { leader: this.name, ...keeping } : keeping;
   }
 
-  /** The other server that leads, by the name of our link to it. */
+  /** The leader's address, if another server leads. */
   leaderAt(now: Instant): string | undefined {
     return this.#leading.isLeading ? undefined : this.#hearing.leader(now);
   }
@@ -403,14 +409,16 @@ export class Leadership {
     if (!this.#leading.isLeading) this.#go(now);
   }
 
-  /** A server that has called says whether it hears a leader. */
+  /** Records another server's report of whether it is in contact with a leader. */
   heard(link: LinkId, isLed: boolean, now: Instant): void {
     const caller = this.#callers.get(link);
     if (caller !== undefined) caller.isLed = isLed;
     this.#go(now);
   }
 
-  /** Another server asks our own voter, over the link that we have opened to it. `server`: the name of that link. */
+  /**
+   * Handles a request to our voter, such as for a vote or an append. `server`: the address of the server that sent it.
+   */
   asked(server: string, question: Question, answer: (answer: Answer) => void, now: Instant): void {
     const { own } = this.#options;
     const { kind, term } = question;
@@ -426,7 +434,7 @@ export class Leadership {
     this.#go(now);
   }
 
-  /** Our link to this server has ended. */
+  /** Called when our link to `server` has closed. */
   lost(server: string, now: Instant): void {
     this.#hearing.lost(server, now);
     this.#go(now);
@@ -437,7 +445,9 @@ export class Leadership {
     return this.#callers.registrations;
   }
 
-  /** The links of slaves that should try another server: it leads, or they have waited here since `then`. */
+  /**
+   * The links of slaves that should try another server, as when another server leads, or they have waited since `then`.
+   */
   waitingInVain(then: Instant, now: Instant): readonly LinkId[] {
     if (this.#leading.isLeading) return [];
     const isElsewhere = this.leaderAt(now) !== undefined || this.#resigning.isAbstaining(now);
@@ -450,7 +460,7 @@ export class Leadership {
     );
   }
 
-  /** How much sooner a slave is sent on from here than from the server where all are to meet. */
+  /** How much earlier than usual a waiting slave is sent to the next server (see `SHORTER_MS`). */
   #soonerMs(link: LinkId): number {
     const { own, chance } = this.#options;
     const isHere = this.#callers.servers.every(([, { voter }]) => !voter || own.store < voter.store);
@@ -472,8 +482,8 @@ export class Leadership {
   }
 
   /**
-   * Keeps in contact with the voters of our cluster. A voter with two links is asked over the later one, and over the
-   * earlier one again when the later has ended. `anew`: a voter that has just connected.
+   * Tells `Leading` which voters of our cluster have connected or disconnected. If a voter has two links, the newer
+   * link is used until it closes. `anew`: a voter that has just connected.
    */
   #greet(anew?: StoreId): void {
     const here = new Map<StoreId, { readonly link: LinkId; readonly open: () => void }>();
@@ -503,7 +513,7 @@ export class Leadership {
     this.#leading.surely(then);
   }
 
-  /** Calls back when the slave behind this link may go: others keep the journal in its place. */
+  /** Calls `then` once the drained slave on this link is no longer a voter, and so may shut down. */
   whenReleased(link: LinkId, then: () => void): void {
     const parting = { link, then };
     if (!this.#part(parting)) this.#partings = [...this.#partings, parting];

@@ -1,12 +1,12 @@
 /**
- * Leader election: how a coordination server comes to lead, and who the voters of the metadata log are meanwhile.
+ * Leader election: how a coordination server becomes the leader, and then manages the voters of the metadata log.
  *
  *     looking ──(a majority of the voters is here)──► asking ──(it supports us)──► fetching ──► leading
  *        │                                               └─(too late)─► looking      the newest journal
  *        └──(nobody knows a journal)──► leading a new cluster
  *
- * A server whose own directory has a majority of the votes leads at once. One whose directory is empty finds the journal
- * with the others. There are no timers or sockets here: the server or the simulation drives this class.
+ * A server that holds a majority of the votes by itself leads at once. A server with an empty data directory fetches
+ * the journal from other voters. There are no timers or sockets here: the server or the simulation drives this class.
  */
 import type { StoreId } from '../../common/ids.ts';
 import type { Answer, JournalPart, Voter } from '../../common/journal/voter.ts';
@@ -34,11 +34,11 @@ export type Source = 'own' | 'others' | 'nobody';
 
 export interface LeadingCallbacks {
   /**
-   * A majority supports this server, and its own directory has the newest journal. `source`: where the journal came
+   * Called when this server has won the election, and has stored the newest journal. `source`: where that journal came
    * from.
    */
   leads(source: Source): void;
-  /** Another server leads, or wants to. From now on this one looks for the journal again. */
+  /** Called when this server stops leading, as when another server leads or campaigns in a later term. */
   deposed(): void;
   /** Whether this voter hears another leader, and so would not support us (J9). */
   isLed?(voter: StoreId): boolean;
@@ -61,7 +61,7 @@ interface Candidacy {
   readonly marks: Map<StoreId, VoterState>;
   /** Whether the quorum is forced: the connected voters are enough, since the others are gone for good (J13). */
   readonly isRescue: boolean;
-  /** The newest journal is on its way from this voter to our directory. */
+  /** The voter from which the newest journal is being fetched. */
   from: StoreId | undefined;
 }
 
@@ -78,7 +78,7 @@ export class Leading {
   readonly #callbacks: LeadingCallbacks;
   readonly #contacts = new Map<StoreId, Contact>();
   #highest = 0;
-  /** Who had the journal that is in our directory now. */
+  /** Where this server's copy of the journal came from. */
   #source: Source = 'own';
   #candidacy: Candidacy | undefined;
   #writer: Writer | undefined;
@@ -86,7 +86,7 @@ export class Leading {
   #firstLists: readonly List[] | undefined;
   readonly #voterChange: VoterChange;
 
-  /** `leader` names this start of the server. */
+  /** `leader`: a unique id for this run of the server. */
   constructor(own: Voter, leader: string, callbacks: LeadingCallbacks) {
     this.#own = own;
     this.#leader = leader;
@@ -112,7 +112,7 @@ export class Leading {
     return this.#writer?.isSettled === true;
   }
 
-  /** Whether the journal has all the voters that it should have, and hears them. */
+  /** Whether all changes are durable, and no voter needs to be added, removed or waited for. */
   get isEstablished(): boolean {
     return this.isSettled && this.#voterChange.isDone;
   }
@@ -132,18 +132,18 @@ export class Leading {
     return this.#writer?.isSure(voter, since) === true;
   }
 
-  /** Whether anybody knows of a journal. */
+  /** Whether this server or a connected voter knows of an existing journal. */
   get isKnown(): boolean {
     return this.lists.length > 0;
   }
 
-  /** Nobody knows a journal, so this server begins one. */
+  /** Founds a new cluster and leads it, unless an existing journal is known. */
   found(): void {
     if (this.isLeading || this.isKnown) return;
     this.#lead(this.#nextTerm(this.#marks()), 'nobody');
   }
 
-  /** Looks whether the journal can be found, or goes on with a change of voters. */
+  /** As the leader, advances a change of voters. Otherwise campaigns, if a majority is free to vote for this server. */
   tick(now: Instant): void {
     if (this.#writer !== undefined) return this.#voterChange.go(this.#writer, now);
     if (this.#candidacy !== undefined && now < this.#candidacy.until) return;
@@ -152,7 +152,7 @@ export class Leading {
     if (newestOf(free) !== undefined) this.#stand(now, false);
   }
 
-  /** An operator says that the others are gone for good. Goes on with the newest journal that is here (J13). */
+  /** Forces a quorum with the newest reachable journal, after an operator has declared the other voters lost (J13). */
   rescue(now: Instant): void {
     this.#writer?.end();
     this.#writer = undefined;
@@ -190,7 +190,7 @@ export class Leading {
     });
   }
 
-  /** A directory that keeps the journal, or could, has connected. */
+  /** Called when a voter, or a potential voter, has connected. */
   opened(voter: StoreId, mark: VoterState, ask: Ask): void {
     this.#contacts.set(voter, { mark, ask });
     this.#writer?.opened(voter, mark, ask);
@@ -225,7 +225,7 @@ export class Leading {
     this.#voterChange.nominate(request);
   }
 
-  /** The states of our own voter, and of the connected voters that it knows of (J5). */
+  /** The states of our own voter, and of the connected voters that our journal names, directly or indirectly (J5). */
   #marks(): ReadonlyMap<StoreId, VoterState> {
     const marks = new Map([...this.#contacts].map(([voter, { mark }]) => [voter, mark]));
     const { store, mark } = this.#own;
@@ -260,7 +260,7 @@ export class Leading {
     if (from !== undefined) this.#contacts.get(from)?.ask({ kind: 'fetch', term });
   }
 
-  /** The newest journal has come. It replaces whatever is in our directory. */
+  /** Stores the fetched journal in place of our own copy, and then starts to lead. */
   #onFetched(voter: StoreId, part: JournalPart): void {
     const candidacy = this.#candidacy;
     if (candidacy?.from !== voter || part.term !== candidacy.term) return;

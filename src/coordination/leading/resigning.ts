@@ -1,6 +1,7 @@
 /**
- * When a leader on a sick machine gives way to a standby in better health, and how long it then lets the others campaign first
- * (protocol U6). Health is that of the slave in the same process. A server without one only knows whether it is deaf (U5).
+ * Decides when a leader on a sick machine resigns in favour of a healthier standby, and how long it then delays its own
+ * campaign (protocol U6). A server's health is that of the slave in the same process. A server without such a slave
+ * counts as sick only if it is deaf: UDP heartbeats fail between it and most slaves (U5).
  */
 import type { SlaveId } from '../../common/ids.ts';
 import { severityOf, type Sickness } from '../../common/message/health.ts';
@@ -11,16 +12,17 @@ import type { View } from '../../common/view.ts';
 const AGAIN_MS = 10_000;
 
 /**
- * A sick server campaigns this much later: long after the others' election, whose winner its higher term would depose.
+ * How long a sick server delays its campaign. The others must finish their election first, or this server's higher term
+ * would depose their winner.
  */
 const CAMPAIGN_DELAY_MS = 6_000;
 
 const ABSTAINING_MS = 3_000;
 
-/** A leader whose network is sound first completes the failover of its own slave. */
+/** How long a sick leader with a working network waits before resigning, to complete the failover of its own slave. */
 const FAILOVER_MS = 2_000;
 
-/** How long a report of deafness counts. It is repeated for as long as the deafness lasts. */
+/** How long a call of `noteDeaf` stays in effect. The call is repeated for as long as heartbeats fail. */
 const DEAF_MS = 1_000;
 
 export class Resigning {

@@ -16,9 +16,9 @@ import type { Writer } from './writer.ts';
 const SILENT_TIMEOUTS = 2;
 
 export interface VoterRequest {
-  /** Which directories could keep the journal, our own among them. */
+  /** The servers and slaves that could be voters, including this server. */
   readonly candidates: readonly Candidate[];
-  /** How many directories should keep the journal. */
+  /** The target number of voters (replicas of the journal). */
   readonly most: number;
   readonly failureTimeoutMs: number;
 }
@@ -26,11 +26,11 @@ export interface VoterRequest {
 export class VoterChange {
   readonly #own: StoreId;
   #request: VoterRequest | undefined;
-  /** Voters that are not there, and since when. */
+  /** The unreachable voters, each with the time since which it has been unreachable. */
   #silent: ReadonlyMap<StoreId, Instant> = new Map();
-  /** The zones of all candidates, and those that voters had when they were last there. */
+  /** The zone of each candidate, and the last known zone of each absent voter. */
   #zones: ReadonlyMap<StoreId, string> = new Map();
-  /** The question on whose answers a change waits, and when it was asked. */
+  /** The leadership check (J8) whose answers the next change of voters waits for, and when it was sent. */
   #poll: { readonly number: number; readonly at: Instant } | undefined;
 
   /** Whether the last `go` found no voter to add, remove or wait for. */
@@ -44,7 +44,7 @@ export class VoterChange {
     this.#request = request;
   }
 
-  /** Goes on with a change, or begins one. */
+  /** Continues the current change of voters, or starts the next change. */
   go(writer: Writer, now: Instant): void {
     const [list, before] = writer.lists;
     this.isDone = false;
@@ -81,8 +81,9 @@ export class VoterChange {
   }
 
   /**
-   * Whether those who stay are a majority of both lists, have everything, and have just said so. Otherwise a leader that
-   * hears nobody takes all others for dead, or the journal is lost together with a newcomer.
+   * Whether enough existing voters for a majority of both lists have just confirmed that they are caught up. Without
+   * this check, an isolated leader would remove all other voters as dead, or losing the new voter could lose the
+   * journal.
    */
   #areThere(writer: Writer, [list, next]: readonly [List, List], now: Instant): boolean {
     const freshMs = (this.#request?.failureTimeoutMs ?? 0) / 2;
@@ -99,7 +100,7 @@ export class VoterChange {
     return areThere;
   }
 
-  /** The wanted voters. A silent voter stays among them for a while. */
+  /** The target set of voters. An unreachable voter stays in it for a grace period. */
   #wanted(
     list: List,
     { candidates, most, failureTimeoutMs }: VoterRequest,

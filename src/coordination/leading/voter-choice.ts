@@ -1,32 +1,33 @@
 /**
- * Which directories are the voters of the metadata log: at most five, on different machines and in different zones
- * if possible, and those of coordination servers before those of slaves.
+ * Chooses the voters of the metadata log: at most five, on different machines and in different zones if possible.
+ * Coordination servers are preferred to slaves. Below, P is a coordination server, and a to d are slaves.
  *
- *     one machine      a, b and c are all directories that there are, beside that of the coordination server, P
- *     three and more   each machine has one of them
+ *     one or two machines   several voters may share a machine
+ *     three or more         each machine has at most one voter
  *
- * If P is the only server, it has enough votes that it is a majority with any one of the others, and that all others are one
- * without it:
+ * If P is the only server, it gets extra votes, so that P plus any other voter is a majority, and so are all the other
+ * voters without P (if there are at least two). Each letter is one vote:
  *
  *     P P a     P a b     P P a b c     P P P a b c d
  *
- * So the cluster goes on as long as P and one other are there, and P can be lost while all others are. With several servers
- * each has one vote, so that any minority may be lost, and keeps it while it is away (J15). One voter at a time comes or goes (J6).
+ * So the quorum survives while P and one other voter are up, or while all voters but P are. With several servers, each
+ * has one vote, so that any minority may fail, and an absent server keeps its vote (J15). Voters change one at a time
+ * (J6).
  *
  * Invariant (Z2, Z3): with several servers, and candidates in three zones or more, no zone has a majority of the wanted votes.
  */
 import type { StoreId } from '../../common/ids.ts';
 import type { List } from '../../common/journal/votes.ts';
 
-/** A directory that can keep the journal. */
+/** A coordination server or slave that could be a voter. */
 export interface Candidate {
   readonly voter: StoreId;
   readonly machine: string;
   readonly zone: string | undefined;
-  /** Whether the directory belongs to a coordination server. */
+  /** Whether the candidate is a coordination server. */
   readonly isServer: boolean;
   /**
-   * Whether the directory is to have no vote: its slave is leaving the cluster, or shares a coordination server's
+   * Whether the candidate must not vote: a slave that is leaving the cluster, or shares a coordination server's
    * process.
    */
   readonly isLeaving: boolean;
@@ -47,12 +48,12 @@ const MACHINES_MIN = 3;
 
 interface VoterChoice {
   readonly own: StoreId;
-  /** The directories that could be voters, our own among them. */
+  /** The servers and slaves that could be voters, including this server. */
   readonly candidates: readonly Candidate[];
-  /** The current voters, which stay if they may. */
+  /** The current voters, which are preferred among equal candidates. */
   readonly now: ReadonlySet<StoreId>;
   readonly most: number;
-  /** Voters that are no candidates but stay for now, since they may be back in a moment. */
+  /** Unreachable voters that keep their vote for a grace period, since they may be back in a moment. */
   readonly awaited?: readonly Voter[];
 }
 
@@ -65,7 +66,7 @@ export function wantedVoters({
 }: VoterChoice): readonly StoreId[] {
   const candidates = all.filter(({ isLeaving }) => !isLeaving);
   const here = candidates.filter(({ isAway }) => isAway !== true);
-  // Where an absent server runs may be a guess. That must cost no server its vote.
+  // The host of an absent server may be a guess, so absent servers are ignored when spreading servers over hosts.
   const areSlavesApart = isSpread(candidates);
   const areServersApart = isSpread(here);
   const needsMachine = ({ isServer, isAway }: Candidate): boolean =>
@@ -112,7 +113,7 @@ function bestOf(able: readonly Candidate[], { voters, now, needsZone }: Choice):
   return best;
 }
 
-/** No zone's name begins with a blank, so a directory without one is alone in its zone. */
+/** A voter without a zone gets a zone of its own. The leading space avoids a clash with real zone names. */
 const zoneOf = ({ voter, zone }: Voter): string => zone ?? ` ${voter}`;
 
 const zoneCountOf = (voters: readonly Voter[]): number => new Set(voters.map(zoneOf)).size;
@@ -126,11 +127,11 @@ const isSpread = (candidates: readonly Candidate[]): boolean =>
 const rankOf = ({ isServer, isAway }: Candidate): number => (isServer ? (isAway === true ? 1 : 2) : 0);
 
 interface Servers {
-  /** The only coordination server, if there is one. */
+  /** The coordination server's store id, unless several servers are to vote. */
   readonly only: StoreId | undefined;
   /** The absent servers that keep their vote. */
   readonly away: readonly StoreId[];
-  /** The zones of the voters that have one. */
+  /** Each voter's zone, if it has a zone. */
   readonly zones?: ReadonlyMap<StoreId, string>;
 }
 
@@ -142,7 +143,7 @@ export function nextList(list: List, wanted: readonly StoreId[], servers: Server
   const goes = now.find((voter) => !wanted.includes(voter));
   const stay = now.filter((voter) => voter !== goes);
   const directories = comes === undefined ? stay : [...stay, comes];
-  // Never more votes for the newcomer: until it has the journal, they would be missing.
+  // A new voter never gets extra votes, since it cannot cast them until it has received the journal.
   const next =
     only !== undefined && stay.includes(only)
       ? withVotes(directories, only)
@@ -162,8 +163,9 @@ function withVotes(directories: readonly StoreId[], own: StoreId): List {
 }
 
 /**
- * An even number of votes tolerates no more failures than one less, so one voter gets two. It must be present, and in a
- * zone with the fewest voters (Z3). Among equals, the one that had two keeps them.
+ * Makes the number of votes odd by giving one voter a second vote, since 2n votes tolerate no more failures than 2n -
+ * 1. That voter must be reachable, and in a zone with the fewest voters (Z3). In a tie, the second vote stays where it
+ * was.
  */
 function withOddVotes(directories: readonly StoreId[], before: List, { away, zones }: Servers): List {
   if (directories.length % 2 === 1) return directories;

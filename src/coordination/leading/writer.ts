@@ -9,8 +9,8 @@
  * A voter that is not at a change's base position is sent the whole journal (J2). The journal comes from our own disk,
  * so that disk must have a change of this term first.
  *
- * Invariant: `then` of a commit is called when it is durable, after that of all earlier ones, and never if another server
- * leads.
+ * Invariant: a commit's `then` is called once the commit is durable, in commit order, and never after this server has
+ * been deposed.
  */
 import { Deque } from '../../common/util/deque.ts';
 import type { StoreId } from '../../common/ids.ts';
@@ -46,14 +46,14 @@ interface Entry {
 }
 
 /**
- * The maximum number of pending leadership checks: more than a cluster has slaves. If one is dropped, its slave asks
- * again.
+ * The maximum number of pending leadership checks: more than a cluster has slaves. Beyond it the oldest check is
+ * dropped, and the slave that waited for it repeats its request.
  */
 const WORDS_MAX = 4_096;
 
 export interface Reign {
   readonly term: number;
-  /** This start of the server. */
+  /** A unique id for this run of the server. */
   readonly leader: string;
   readonly own: Voter;
   /** Called when a voter supports a later term: somebody else leads, or wants to. */
@@ -73,7 +73,7 @@ export class Writer {
   readonly #words = new Deque<{ readonly number: number; readonly then: () => void }>();
   #isOver = false;
 
-  /** Our own voter has the journal from which we go on. */
+  /** Continues the journal of this server's own voter, `reign.own`. */
   constructor(reign: Reign) {
     this.#reign = reign;
     const { own } = reign;
@@ -126,7 +126,7 @@ export class Writer {
     for (const voter of votersOf(this.#lists)) this.#contacts.get(voter)?.ask(question);
   }
 
-  /** We are in contact with a voter, or with one that may become one. */
+  /** Called when a voter, or a potential voter, has connected. */
   opened(voter: StoreId, mark: VoterState, ask: Ask): void {
     const contact = { ask, mark, unanswered: 0, isFed: false, sureOf: 0 };
     this.#contacts.set(voter, contact);
@@ -153,7 +153,7 @@ export class Writer {
     return contact !== undefined && contact.sureOf >= since && holds(contact, this.#at);
   }
 
-  /** Tells a directory that it has no vote any more (J7). */
+  /** Tells a former voter that it has been removed (J7). */
   release(voter: StoreId): void {
     const contact = this.#contacts.get(voter);
     if (contact === undefined) return;

@@ -86,7 +86,7 @@ export function canJudgeJournal(state: State, { slave, store }: Registration): b
   );
 }
 
-/** Whether this slave may hold the partition. Anybody may hold one that the journal has never given out. */
+/** Whether this slave could hold a replica of the partition. Any slave could if the journal has never assigned it. */
 export function mayHold(state: State, slave: SlaveId, partition: Partition): boolean {
   const intention = state.intentions.get(partition);
   const { epoch, members } = configurationAt(state, partition);

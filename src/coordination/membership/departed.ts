@@ -20,7 +20,7 @@ import { joined, named, phrase } from '../../common/text/phrase.ts';
 const UNUSED_MS = 60_000;
 const LONG_GONE_MS = 24 * 3_600_000;
 
-/** Places that are kept free for new slaves. */
+/** How many entries in the list of slaves are kept free for new slaves. */
 const ROOM = 100;
 
 const LOOK_EVERY_MS = 1_000;

@@ -1,5 +1,5 @@
 /**
- * Graces: waits after a death or a return, so that little data moves when a slave merely restarts.
+ * Grace periods: delays after a slave dies or returns, so that little data moves when it merely restarts.
  *
  *     died ────── rejoin grace ──────► its place is given to others        (default 0: at once, for safety)
  *     returned ── hand-back grace ───► what it owned is handed back to it  (its replicas are made at once)
@@ -13,11 +13,11 @@ import type { Configuration } from '../../common/view.ts';
 import type { Placement } from '../placement/placement.ts';
 
 export interface Policy {
-  /** How long the place of a dead slave is kept for it. */
+  /** How long to wait for a dead slave before its replicas are assigned to other slaves. */
   readonly rejoinGraceMs: number;
-  /** How long a slave must be back before it becomes the owner again of what it owned. */
+  /** How long a returned slave must be back before it owns its former partitions again. */
   readonly handBackGraceMs: number;
-  /** No second slave can come, so none is waited for: a `piazza-server` without `--servers`. */
+  /** True for a `piazza-server` without `--servers`, where the first plan need not wait for more slaves to register. */
   readonly hasOneSlave?: boolean;
 }
 
@@ -30,14 +30,14 @@ const FORGIVEN_MS = 600_000;
 interface Deaths {
   count: number;
   lastAt: Instant;
-  /** The slave's place is no longer kept for it. */
+  /** Set if the slave's rejoin grace was ended early. */
   isGivenUp?: true;
 }
 
 export interface Grace {
   readonly policy: Policy;
   readonly deaths: Map<SlaveId, Deaths>;
-  /** Slaves that have returned, and until when nothing is handed back to them. */
+  /** Slaves that have returned, each with the end of its hand-back grace. */
   readonly returned: Map<SlaveId, Instant>;
 }
 
@@ -50,7 +50,7 @@ export function noteDeath({ deaths, returned }: Grace, slave: SlaveId, now: Inst
   returned.delete(slave);
 }
 
-/** A slave that was stopped on purpose has its place kept like a dead one, but has not died. */
+/** Records a deliberate stop. It starts the rejoin grace, but does not count as a death. */
 export function noteStop({ deaths, returned }: Grace, slave: SlaveId, now: Instant): void {
   deaths.set(slave, { count: 0, lastAt: now });
   returned.delete(slave);
@@ -67,7 +67,7 @@ export function forgetGrace({ deaths, returned }: Grace, slave: SlaveId): void {
   returned.delete(slave);
 }
 
-/** For how long the place of a dead slave is still kept for it; 0 if it is not. */
+/** The time left of a dead slave's rejoin grace; 0 if there is none. */
 export function rejoinLeftMs({ policy, deaths }: Grace, slave: SlaveId, now: Instant): number {
   const death = deaths.get(slave);
   if (death === undefined || death.isGivenUp === true) return 0;
@@ -82,7 +82,7 @@ export function endGrace({ deaths }: Grace, slave: SlaveId): void {
   if (death !== undefined) death.isGivenUp = true;
 }
 
-/** Gives the places of all dead slaves to others. */
+/** Ends the rejoin grace of all dead slaves, so that their replicas are assigned to other slaves. */
 export function endGraces({ deaths }: Grace): void {
   for (const death of deaths.values()) death.isGivenUp = true;
 }

@@ -1,4 +1,4 @@
-/** Whether a registration comes from the slave that has its id, and not from a stranger, an old copy or a clone (I2). */
+/** Checks that a registering slave really owns its id, and is not another store, an old copy or a clone (I2). */
 import type { EventCause } from '../../common/message/admin.ts';
 import type { Registration } from '../../common/message/control.ts';
 import { after } from '../../common/time.ts';
@@ -12,9 +12,9 @@ export interface Refusal {
   readonly isFinal: boolean;
   /** The refusal lasts until an operator acts. */
   readonly needsHelp?: true;
-  /** The directory must never be used. */
+  /** The slave's data directory must never be used again. */
   readonly isStale?: true;
-  /** The directory must be kept as it is. */
+  /** The slave's data directory has a diverged history, and must be preserved. */
   readonly hasOtherHistory?: true;
   readonly cause?: EventCause;
   /** The reason without its advice. */
@@ -38,7 +38,8 @@ export function refusalOfIdentity(
 function refusalOfBoot(known: SlaveRecord, { boot, registeredForMs = 0 }: Registration): Refusal | undefined {
   const isReconnection = boot.count === known.boot.count && boot.nonce === known.boot.nonce;
   if (isReconnection || boot.count > known.boot.count) return undefined;
-  // If this start was registered before, a later one has overtaken it while it ran, so its directory was not restored.
+  // A process that was registered before has been overtaken while it ran, so its directory was not restored from a
+  // copy.
   const what =
     registeredForMs > 0
       ? `a later start of its store has registered from ${known.host}:${known.port}, so either that runs on a copy of its directory, or this machine was resumed from a snapshot. Stop one of the two for good. To go on with this one`
@@ -51,8 +52,8 @@ function refusalOfBoot(known: SlaveRecord, { boot, registeredForMs = 0 }: Regist
 }
 
 /**
- * A later start at another address has moved, or is a clone. It is a clone if the earlier start is still heard a window
- * later.
+ * A known store that restarts at another address has either moved or been cloned. It is refused as a clone if the
+ * earlier process still sends heartbeats one failure timeout later.
  */
 function refusalOfClone(
   state: State,

@@ -1,10 +1,11 @@
 /**
- * The fewest members with which a partition goes on: two, in a `piazza-server` of three machines or more (protocol F9).
+ * The minimum number of members that a partition needs for writes: two, in a `piazza-server` cluster of three machines
+ * or more (protocol F9).
  *
  *     in force ── force-quorum ──► due ── every partition has enough live members ──► in force
  *
- * The minimum is also only due, not in force, when a cluster grows from one machine or is upgraded. Writes then go on
- * as before.
+ * A minimum that is "due" is not enforced yet, so writes go on without it. It also starts as due when a cluster grows
+ * from one machine or is upgraded.
  */
 import type { ClusterSettings, Member } from '../../common/view.ts';
 import { headChangeOf } from '../reconfiguration/results.ts';
@@ -13,7 +14,9 @@ import { settingsOf, type State } from '../state.ts';
 interface Start {
   /** The minimum that this server's options ask for. */
   readonly wanted: number | undefined;
-  /** Whether the cluster is new, or had that minimum in force, and no operator has forced its quorum now. */
+  /**
+   * Whether the minimum applies at once: the cluster is new, or already enforced it and no quorum has just been forced.
+   */
   readonly isMet: boolean;
 }
 
@@ -26,7 +29,7 @@ export function withMembersMin(settings: ClusterSettings, { wanted, isMet }: Sta
 
 export function enforceMembersMin(state: State): void {
   const { membersMinDue: wanted } = settingsOf(state);
-  // A new leader takes every slave for alive at first, also those that are gone for good.
+  // Count only registered slaves: a new leader at first assumes that every slave is alive, even those that are gone.
   const isHere = ({ slave, store }: Member): boolean => state.sessions.get(slave)?.store === store;
   if (wanted === undefined || isAnyShort(state, wanted, isHere)) return;
   state.view = { ...state.view, settings: withMembersMin(settingsOf(state), { wanted, isMet: true }) };

@@ -1,5 +1,5 @@
 /**
- * Slaves that do not come back to a coordination server that has just begun.
+ * Detects dead slaves quickly after a coordination server has begun to lead.
  *
  * A slave that reconnects without having restarted shows that the cluster has been running without us. Missing slaves
  * may then have died meanwhile, and are dialled: a refused connection proves a death sooner than a failure timeout.
@@ -10,7 +10,7 @@ import { isFounded } from '../../common/view.ts';
 import type { Registration } from '../../common/message/control.ts';
 import { type State } from '../state.ts';
 
-/** To be called before this slave has a session. */
+/** Probes the other slaves if the first slave to register has not restarted. Call this before creating its session. */
 export function lookForMissing(state: State, { slave, boot }: Registration): void {
   const known = state.view.slaves.get(slave);
   if (state.sessions.size > 0 || known?.boot.nonce !== boot.nonce) return;
@@ -18,6 +18,6 @@ export function lookForMissing(state: State, { slave, boot }: Registration): voi
     if (record.id !== slave && record.stage !== 'dead') state.effects.push({ kind: 'probe', record });
 }
 
-/** Whether each slave is here or dead, so that nobody has to be awaited before the first plan. */
+/** Whether every slave has registered or is dead, so that the first plan need not wait. */
 export const areAllAccountedFor = ({ view, sessions }: State): boolean =>
   isFounded(view) && [...view.slaves.values()].every(({ id, stage }) => stage === 'dead' || sessions.has(id));

@@ -31,7 +31,7 @@ interface Unheard {
 export interface Newcomers {
   /** Registrations that wait until the ports have been dialled, by link. They are removed when the link closes. */
   readonly dialled: Map<number, Registration>;
-  /** Starts that have registered but not sent a heartbeat yet. */
+  /** Slave processes that have registered but not sent a heartbeat yet. */
   readonly unheard: Map<SlaveId, Unheard>;
   /** Why each slave was last refused. The reason is reported once, however often the slave tries. */
   readonly told: Map<SlaveId, string>;
@@ -46,7 +46,9 @@ export const noNewcomers = (): Newcomers => ({
   movers: new Set(),
 });
 
-/** Whether the slave must be dialled first. That is not needed if this start was reached at the same address before. */
+/**
+ * Whether the slave must be dialled first. That is not needed if the same process was reached at this address before.
+ */
 export const isUnreached = (
   known: SlaveRecord | undefined,
   { boot, host, port, peerPort }: Registration,
@@ -82,12 +84,12 @@ export const isOnTrial = ({ unheard }: Newcomers, slave: SlaveId): boolean =>
   unheard.get(slave)?.isStranger === true;
 
 /**
- * A slave sends heartbeats once it is welcomed. The welcome may have been lost, so after this time it may register
- * again.
+ * How long a slave whose heartbeats never arrived is refused. It may then register again, since the welcome that starts
+ * its heartbeats may just have been lost.
  */
 const TURNED_AWAY_MS = 10_000;
 
-/** Whether this start was declared dead before any heartbeat arrived, and must still wait before it registers again. */
+/** Whether this slave process was declared dead before any heartbeat arrived, and must still wait to register again. */
 export function isMute(
   { unheard }: Newcomers,
   { slave, boot }: Registration,
@@ -101,7 +103,9 @@ export function isMute(
   return now < after(start.refusedAt, TURNED_AWAY_MS);
 }
 
-/** Whether this slave was last refused for another reason, or never. */
+/**
+ * Records the reason for refusing a slave. Returns whether it differs from the last reason, and so should be reported.
+ */
 export function isNews({ told }: Newcomers, slave: SlaveId, why: string): boolean {
   if (told.get(slave) === why) return false;
   keep(told, slave, why);

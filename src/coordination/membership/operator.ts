@@ -1,5 +1,5 @@
 /**
- * Carries out an operator's orders: drain a slave, forget a dead one, let one veto writes, forfeit lost data.
+ * Runs admin commands ("orders"): drain a slave, forget a dead slave, make a slave veto writes, forfeit lost data.
  *
  *     drain     draining ─► the placement leaves it out ─► it holds nothing ─► durable ─► it is told, and removed
  *     forget    it is dead, and no data depends on it ─► durable ─► removed
@@ -8,7 +8,7 @@
  *     upgrade   see `upgrade.ts`
  *     transfer  see `transfer.ts`
  *
- * The answer to an order says only whether it is accepted. The work then goes on by itself, and the status shows it.
+ * The reply says only whether the command was accepted. The work continues in the background, and shows in the status.
  */
 import { loadAfter } from '../../common/dump-load.ts';
 import { type Partition, partition as partitionAt, type SlaveId } from '../../common/ids.ts';
@@ -43,7 +43,7 @@ import { orderVeto } from './veto.ts';
 import { changeText, orderSetting } from '../settings/orders.ts';
 import { named, partitionsPhrase, type Phrase, phrase, ringText } from '../../common/text/phrase.ts';
 
-/** Handles what the gateway passes on: orders, CROSSSLOT errors and refused logins. */
+/** Handles what the gateway passes on: admin commands, CROSSSLOT errors and refused logins. */
 export function onGateway(
   state: State,
   input: Input & { kind: 'order' | 'login-refused' | 'cross-slot' },
@@ -55,17 +55,17 @@ export function onGateway(
 
 function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }): void {
   if (order.kind === 'archived' && order.report !== undefined) return onReport(state, request, order.report);
-  // Machines also try dump stages that the cluster is past already. These attempts get no event.
+  // A server may request a stage of dump loading that the cluster has already passed. Such a request gets no event.
   const isVoid = order.kind === 'dump' && loadAfter(state.users.dump, order.change) === undefined;
   if (by !== undefined && !isVoid) note(state, 'ordered', phrase`${named(by)}: ${textOf(order)}`);
   if ('change' in order) return orderSetting(state, request, order);
   if (order.kind === 'upgrade') return finishUpgrade(state, request);
   const refusal = order.kind === 'veto' ? orderVeto(state, request, order) : carryOut(state, order);
-  // The slave must hear of a veto before the order is answered.
+  // A veto command is answered later, when the slave has confirmed it.
   if (order.kind === 'veto' && refusal === undefined) return;
   const answer = (): unknown =>
     state.effects.push({ kind: 'order-answer', request, refusal: refusal && ringText(refusal) });
-  // An accepted order is answered only when its effect is durable, and shows in the status.
+  // An accepted command is answered only when its effect is durable, and shows in the status.
   if (refusal === undefined) return void state.continuations.push(answer);
   answer();
   noteSeldom(state, 'refused', phrase`${order.kind} refused: ${refusal}`);
@@ -170,7 +170,10 @@ function journalRecord(state: State, slave: SlaveId): void {
 const heldBy = ({ view }: State, id: SlaveId): number =>
   view.configurations.filter(({ members }) => members.some(({ slave }) => slave === id)).length;
 
-/** Removes a draining slave that holds nothing, and will not. The slave is told when that is durable. */
+/**
+ * Removes a draining slave once it holds no partition, and no pending change involves it. The slave is told when the
+ * removal is durable.
+ */
 export function partIfEmpty(state: State, { id }: SlaveRecord): void {
   if (state.parting.has(id) || holdersNow(state).has(id)) return;
   part(state, id, () => {
@@ -192,7 +195,10 @@ function forget(state: State, slave: SlaveId): Phrase | undefined {
   return undefined;
 }
 
-/** A dead member can be forgotten if each of its partitions has a live one, whose failover only waits for it (F11). */
+/**
+ * Stops waiting for a dead slave that is still a member. This is allowed only if each of its partitions has a live
+ * member, and the failover waits only for the dead slave (F11).
+ */
 function giveUp(state: State, record: SlaveRecord): Phrase | undefined {
   const { id: slave, isGivenUp = false } = record;
   if (isGivenUp) return undefined;
@@ -205,7 +211,7 @@ function giveUp(state: State, record: SlaveRecord): Phrase | undefined {
   const lost = its.filter((partition) => state.lost.has(partition)).length;
   if (lost > 0)
     return phrase`${named(slave)} may hold the last replica of ${partitionsPhrase(lost)}: start it again, or forfeit what is lost first`;
-  // Where members elect their owner there is no fence: a dead one stays listed until it is replaced (R16).
+  // With `raft` there are no fences: a dead member stays in the configuration until it is replaced (R16).
   const isFailingOver = (partition: Partition): boolean =>
     !traitsOf(state).isSelfGoverned && state.fences.get(partition)?.hold === undefined;
   if (its.some(isFailingOver))
@@ -217,8 +223,8 @@ function giveUp(state: State, record: SlaveRecord): Phrase | undefined {
 }
 
 /**
- * Forgets the given-up slaves that hold nothing any more. One that has returned has a new record, and stays. Runs on
- * each tick.
+ * On each tick, removes the slaves that an operator has given up, once they hold no partition. A slave that has
+ * returned meanwhile has a new record, and stays.
  */
 export function forgetGivenUp(state: State): void {
   for (const { id, isGivenUp = false } of state.view.slaves.values())

@@ -1,5 +1,5 @@
 /**
- * Parses an operator's order, such as `PIAZZA DRAIN id`.
+ * Parses an admin command, such as `PIAZZA DRAIN id`.
  *
  * Only the syntax is checked here. The coordinator checks whether the slave exists and whether the partitions are lost.
  */
@@ -12,7 +12,7 @@ import type { Order } from './order.ts';
 
 export type OrderName = 'drain' | 'forget' | 'veto' | 'forfeit' | 'upgrade' | 'snapshot' | 'archive';
 
-/** `words`: what follows the name. */
+/** `words`: the arguments after the subcommand's name. */
 export function orderOf(name: OrderName, words: readonly string[], partitions: number): Order | Failure {
   switch (name) {
     case 'drain':

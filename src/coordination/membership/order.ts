@@ -1,4 +1,4 @@
-/** The orders that an operator can give to the coordination server. */
+/** The types of admin commands ("orders") that the coordinator runs. */
 import type { Libraries, LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { UsersChange } from '../../redis/users/change.ts';
 import type { Users } from '../../redis/users/users.ts';
@@ -15,11 +15,11 @@ export type Order =
   | { readonly kind: 'drain'; readonly slave: SlaveId }
   /** Removes a dead slave that will not return. */
   | { readonly kind: 'forget'; readonly slave: SlaveId }
-  /** The slave votes against all writes, or no longer does. */
+  /** Makes the slave start or stop voting against all writes. */
   | { readonly kind: 'veto'; readonly slave: SlaveId; readonly isOn: boolean }
   /** Lost partitions start again, empty. */
   | { readonly kind: 'forfeit'; readonly partitions: readonly Partition[] }
-  /** All servers are upgraded, and nobody wants to go back. */
+  /** Finishes an upgrade, after which no downgrade is possible. */
   | { readonly kind: 'upgrade' }
   /** The only partition gets another owner. */
   | { readonly kind: 'transfer' }
@@ -40,7 +40,7 @@ export interface Shared {
   readonly move: Move | undefined;
 }
 
-/** An order that changes one of the shared settings. */
+/** An admin command that changes a cluster-wide setting. */
 export type SharedOrder =
   | { readonly kind: 'users'; readonly change: UsersChange }
   | { readonly kind: 'functions'; readonly change: LibrariesChange }
@@ -57,7 +57,10 @@ const UNCONFIRMED = {
   move: 'the stage of the move',
 };
 
-/** The change is durable, but somebody has not confirmed it in time. `common/message/order-errors.ts` knows these texts. */
+/**
+ * The error text for a durable change that some servers have not confirmed in time. `common/message/order-errors.ts`
+ * depends on this wording.
+ */
 export const unconfirmedText = (
   kind: SharedOrder['kind'],
   who: 'slaves' | 'coordination servers',
@@ -77,14 +80,14 @@ export interface UsersOrder {
   readonly until: Instant;
 }
 
-/** A veto order that the slave has not answered yet, with its deadline. */
+/** A veto command that the slave has not confirmed yet, with its deadline. */
 export interface Veto {
   readonly slave: SlaveId;
   readonly isOn: boolean;
   readonly until: Instant;
 }
 
-/** An order to give the only partition another owner. */
+/** A request to give the only partition another owner (`SENTINEL FAILOVER`). */
 export interface Transfer {
   readonly from: SlaveId;
   readonly to: SlaveId;
@@ -92,5 +95,5 @@ export interface Transfer {
   isOver: boolean;
 }
 
-/** Why an order is refused, in words that help the operator; undefined if it is accepted. */
+/** Why an admin command is refused, in words that help the operator; undefined if it is accepted. */
 export type Refusal = string | undefined;

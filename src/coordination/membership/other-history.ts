@@ -1,6 +1,6 @@
 /**
- * Detects slaves with writes that the cluster lacks, because others were rolled back to snapshots
- * (`reconfiguration/removals.ts`).
+ * Detects slaves with writes that the cluster lacks, because other machines were rolled back to snapshots
+ * (`reconfiguration/removals.ts`). A *claim* is what a registering slave reports about one of its partitions.
  */
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import type { HeldPartition, Registration } from '../../common/message/control.ts';
@@ -17,7 +17,7 @@ import { configurationAt, noteSeldom, sendTo, setRecord, type State, traitsOf } 
 
 export const OTHER_HISTORY_REFUSAL = { why: OTHER_HISTORY, isFinal: true, hasOtherHistory: true } as const;
 
-/** By store, the nonce of the start that is registered. */
+/** The boot nonce of each registered slave process, by store id. */
 export const startsOf = ({ sessions }: State): ReadonlyMap<StoreId, string> =>
   new Map(Array.from(sessions.values(), ({ store, nonce }) => [store, nonce]));
 
@@ -48,15 +48,15 @@ function contradictsFences(state: State, store: StoreId, claim: HeldPartition): 
   const past = state.removals.get(partition);
   const isUnknown = hasUnknownOwner(configuration, past?.owners);
   if (!isNamed(state, partition, store)) return isUnknown || isOfOtherHistory(claim, store, past);
-  // A member may know what came after this journal's last configuration: then it is the journal that is old (N4).
+  // If a member's configuration is newer than the journal's, the journal may simply be outdated (N4).
   const { epoch: newest } = state.concluding.get(partition) ?? configurationAt(state, partition);
   if (configuration.epoch <= newest || hasEndedOwner(state, claim)) return isUnknown;
   return isUnknown && !isAcrossForce(state, claim) && predatesOwner(claim, past?.owners);
 }
 
 /**
- * Whether the claim's owner is a start that was the owner in our history, and was followed by a later start of the same
- * store. No later fence can have chosen the earlier start.
+ * Whether the claim names an owner process that, in our history, has since restarted and become the owner again. No
+ * later fence in our history can have chosen the old process.
  */
 function hasEndedOwner(state: State, { partition, configuration }: HeldPartition): boolean {
   const { members, ownerNonce } = configuration;
@@ -76,8 +76,8 @@ const isAcrossForce = ({ lastNumber }: State, { configuration }: HeldPartition):
   forcedAtOf(configuration.epoch) !== forcedAtOf(lastNumber);
 
 /**
- * The configurations that a slave has left, although the journal knows no later one. With fences, one history cannot
- * cause that.
+ * The configurations that a slave says it was removed from, although the journal has no later configuration. Except
+ * with `raft`, that cannot happen within a single history.
  */
 const leftUnknown = (state: State, former: readonly HeldPartition[]): readonly HeldPartition[] =>
   traitsOf(state).isSelfGoverned
@@ -106,7 +106,9 @@ export function dropClaim(state: State, slave: SlaveId, partition: Partition): v
   if (session !== undefined) session.claims = session.claims.filter((claim) => claim.partition !== partition);
 }
 
-/** A member takes no part in an election whose epoch is below its own. */
+/**
+ * With `raft`: whether the claim is newer than the election being journaled, in which the slave therefore took no part.
+ */
 const isAhead = (state: State, { partition, configuration }: HeldPartition): boolean =>
   traitsOf(state).isSelfGoverned && configuration.epoch > (state.concluding.get(partition)?.epoch ?? 0);
 
@@ -127,8 +129,8 @@ export function expelOtherHistories(state: State, partitions: ReadonlySet<Partit
 }
 
 /**
- * Whether a registering slave has another history; undefined if its claims fit. `unproven` means that this journal may
- * be the one that is behind: it may be an old copy while no member of the partition is connected (N4), or a quorum was
+ * Whether a registering slave has a diverged history; undefined if its claims fit the journal. `unproven` means that
+ * the journal itself may be outdated: no other member of the partition is connected to confirm it (N4), or a quorum was
  * forced.
  */
 export function verdictOnHistory(

@@ -109,7 +109,7 @@ const stalenessOf = ({ lastNumber }: State, { epoch }: Registration): string =>
     ? `knows epoch ${epoch}, but this metadata log ends at ${lastNumber}: it is stale. ${OTHER_REPLICAS}`
     : `belongs to a forced quorum, which may lack data of this machine. Keep this directory, and ${LOST_QUORUM}`;
 
-/** Whether members that elect their owner have taken this slave in again. This server may not have heard of that. */
+/** Whether a removed slave is a member again. With `raft`, a partition may have added it before this server knows. */
 const isNeeded = (state: State, { adopted, slave }: Registration): boolean =>
   holdersNow(state).has(slave) ||
   adopted.some(
@@ -117,7 +117,10 @@ const isNeeded = (state: State, { adopted, slave }: Registration): boolean =>
       epoch > configurationAt(state, partition).epoch && members.some((member) => member.slave === slave),
   );
 
-/** Refuses a slave with another history. If it is ahead of a journal that no member confirms, N4 applies instead. */
+/**
+ * Refuses a slave with a diverged history. If the slave is ahead of the journal, and no connected member confirms the
+ * journal, the check for an outdated journal applies instead (N4).
+ */
 function refusalOfHistory(state: State, message: Registration, isAhead = false): Refusal | undefined {
   const verdict = verdictOnHistory(state, message);
   if (verdict === 'other') return { ...OTHER_HISTORY_REFUSAL, cause: 'other-history' };
@@ -147,9 +150,9 @@ const tooFarAhead = ({ lastNumber }: State, { epoch }: Registration): Refusal =>
 });
 
 /**
- * Whether a slave's later epoch proves this journal outdated (N4). Members that elect their owner are often ahead of
- * the journal, but never ahead of their partition's founding. Before the founding their epoch must not be adopted
- * either, or anybody could use up all epochs.
+ * Whether a slave's higher epoch proves this journal outdated (N4). With `raft`, members are often ahead of the
+ * journal, so it does only if the journal has never assigned one of the slave's partitions, or any partition. The
+ * slave's epoch must not be adopted in that case, or any slave could exhaust the epoch numbers.
  */
 const isOldCopy = (state: State, { adopted }: Registration): boolean =>
   !traitsOf(state).isSelfGoverned ||
@@ -232,7 +235,7 @@ function sendRefusal(state: State, link: LinkId, message: Registration, refusal:
 }
 
 function noteRegistered(state: State, { slave, host, port, pid }: Registration, isReturn: boolean): void {
-  // In the wording for one Redis, the slave's name is already its address.
+  // When the cluster is presented as a single Redis, the slave's name is already its address.
   const address = variants(`${host}:${port}, `, '');
   const where = phrase`${named(slave)} registered (${address}pid ${pid})`;
   if (isReturn) note(state, 'returned', phrase`${where}: it has returned`, { slave });
@@ -347,7 +350,10 @@ function recordOf(state: State, message: Registration): SlaveRecord {
 const sicknessIn = (known: SlaveRecord | undefined, { store }: Registration): Pick<SlaveRecord, 'sick'> =>
   known?.sick !== undefined && known.store === store ? { sick: known.sick } : {};
 
-/** Sentinels name the gateway that has been there longest, so one that comes later does not take the clients away from it. */
+/**
+ * The next number in the order of joining. Sentinels name the longest-serving gateway as the master, so that clients do
+ * not move when another gateway joins.
+ */
 const nextArrival = ({ view }: State): number =>
   1 + Math.max(0, ...[...view.slaves.values()].map(({ arrival = 0 }) => arrival));
 
@@ -406,7 +412,8 @@ function doubt(state: State, { slave, store, durability, isSameKernelBoot }: Reg
 }
 
 /**
- * Sends a slave the view and its pending orders, once its record is durable. Returns false if its link is gone already.
+ * Sends a slave the view and its pending fences and grows, once its record is durable. Returns false if its link is
+ * gone.
  */
 function welcome(state: State, link: LinkId, message: Registration): boolean {
   const { slave } = message;

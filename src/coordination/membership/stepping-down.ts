@@ -3,9 +3,9 @@
  *
  *     it asks ─► the target leaves it out ─► leadership transfers ─► journaled as dead ─► durable ─► it is told, and stops
  *
- * Nothing is copied in its place. The journal says that it is dead, so that the next leader neither waits for it nor
- * reports a death: the server that leads now may be on the same machine. Nothing here survives that change of leaders
- * otherwise; a slave asks again whenever it has registered.
+ * No replacement replica is built. The slave is journaled as dead, so that the next leader neither waits for it nor
+ * reports a death: the current leader may be stopping on the same machine. No other state here survives a change of
+ * leader, so the slave repeats its request whenever it registers.
  *
  * Invariant: stepping down leaves a partition at least half as many members as it should have. So, if every machine has a
  * replica, every majority of the machines includes a member, however many are told to stop at once.
@@ -23,7 +23,7 @@ import { named, phrase } from '../../common/text/phrase.ts';
 
 export function onStepDown(state: State, slave: SlaveId): void {
   state.stopping.set(slave, 'asked');
-  // The target is computed again.
+  // Force the target placement to be recomputed.
   state.graceEnd = state.now;
 }
 
@@ -31,7 +31,7 @@ export function onStepDown(state: State, slave: SlaveId): void {
 export const isStopped = (state: State, slave: SlaveId): boolean =>
   state.stopping.has(slave) || (!isAlive(state, slave) && state.grace.deaths.get(slave)?.count === 0);
 
-/** The target, without the slaves that step down. */
+/** The target placement, without the slaves that are stepping down. */
 export function withoutStopping(state: State, target: Placement): Placement {
   if (state.stopping.size === 0) return target;
   return state.view.configurations.map((configuration, index) =>
@@ -39,7 +39,10 @@ export function withoutStopping(state: State, target: Placement): Placement {
   );
 }
 
-/** A partition that a stopping slave has, or should have, keeps its other members. It is balanced when that slave is gone. */
+/**
+ * A partition's target while slaves are stopping. An affected partition keeps its other members, and is rebalanced
+ * later.
+ */
 function wantedMeanwhile(
   state: State,
   configuration: Configuration,
@@ -82,11 +85,12 @@ function membersMin(state: State): number {
   return Math.ceil((replicas === 0 ? state.view.slaves.size : replicas) / 2);
 }
 
-/** To be called after each plan. Lets those slaves go for which nobody would have to wait. */
+/** Lets each stopping slave exit once no partition depends on it. Call this after each plan. */
 export function tendStopping(state: State): void {
   if (state.stopping.size === 0) return;
   dropNeedlessGrows(state);
-  // A new owner may not have heard yet that it is one, and this server may stop together with the slave.
+  // Wait until all partitions serve again: a new owner may not know its role yet, and this server may stop with the
+  // slave.
   if ([...state.closed.keys()].some((partition) => !state.lost.has(partition))) return;
   for (const [slave, stage] of state.stopping) {
     const record = state.view.slaves.get(slave);

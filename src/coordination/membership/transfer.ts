@@ -3,7 +3,8 @@
  *
  *     order ─► the target names a follower first ─► the planned leadership transfer ─► the follower stays the owner
  *
- * The order is not journaled. If the leader changes first, the owner stays, as after a failover that Redis' Sentinels abort.
+ * The request is not journaled. If the leader changes first, the owner stays, as after a failover that Redis' Sentinels
+ * abort.
  */
 import { partition, type SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
@@ -33,12 +34,12 @@ export function orderTransfer(state: State): Refusal {
   const to = followers.find((slave) => isFit(state, slave));
   if (from === undefined || to === undefined) return NO_FOLLOWER;
   state.transfer = { from, to, at: now, isOver: false };
-  // The target is computed again.
+  // Force the target placement to be recomputed.
   state.graceEnd = now;
   return undefined;
 }
 
-/** The target, with the owner that was ordered. */
+/** The target placement, with the requested new owner first. */
 export function withTransfer(state: State, target: Placement): Placement {
   const to = successorOf(state);
   const wanted = target[ONLY] ?? [];

@@ -4,8 +4,9 @@
  *
  *     the last earlier program is gone ─► ten minutes, or an order ─► slaves store the format ─► durable ─► announced
  *
- * The format comes first because an owner's entry in a new form may reach a follower before the announcement does. Killed at that
- * moment, the follower would leave a directory that an earlier version opens, and takes for damaged.
+ * Slaves store the new format number first, because a log entry in the new format may reach a follower before the
+ * announcement does. If the follower were killed then, an earlier version would open its directory, and report it as
+ * damaged.
  *
  * A downgrade is possible until the format is stored. From then on earlier programs are refused (`versions.ts`), and
  * the journal's format keeps them from leading. A new cluster has nothing to go back to, so it begins with what its
@@ -23,14 +24,14 @@ import { note, sendTo, type State } from '../state.ts';
 const UPGRADE_MS = 600_000;
 
 /**
- * How long an order waits for the slaves' disks. Its answer then names the slow slaves, and the upgrade goes on
- * waiting.
+ * How long the admin command waits for slaves to store the new format. After that, its reply names the slow slaves, and
+ * the upgrade keeps waiting for them.
  */
 const ANSWER_MS = 3_000;
 
 /**
- * Who has yet to be upgraded. A slave that has not registered with this server may be of any version. In a cluster that is still
- * to be founded it has no data, and can be refused when it comes.
+ * The slaves and servers that still need upgrading. A slave that has not registered here counts as old, since its
+ * version is unknown. Before the cluster is founded such a slave is ignored: it has no data, and can be refused later.
  */
 function laggardsOf({ view, sessions, upgrade }: State): readonly string[] {
   const isAwaited = isFounded(view);
@@ -41,7 +42,7 @@ function laggardsOf({ view, sessions, upgrade }: State): readonly string[] {
 }
 
 export function upgradeStatusOf(state: State): Pick<Status, 'upgrading' | 'isUpgradeFinal'> {
-  // An earlier leader may have asked for the format.
+  // A previous leader may already have told slaves to store the new format.
   const isUpgradeFinal = [...state.sessions.values()].some(
     ({ nextFormat, program }) =>
       nextFormat !== undefined || (program?.format ?? 1) > Math.max(1, state.level),
@@ -99,14 +100,14 @@ function rise(state: State): void {
   });
 }
 
-/** Finishes the upgrade now, on an operator's order. The order is answered when the new feature version is durable. */
+/** Finishes the upgrade now, for an admin command, which is answered when the new feature version is durable. */
 export function finishUpgrade(state: State, request: number): void {
   state.upgrade.orders.set(request, after(state.now, ANSWER_MS));
   if (state.level >= FEATURE_VERSION) answerOrders(state, undefined);
   else state.upgrade.isFinishing = true;
 }
 
-/** Answers the orders whose deadline is at most `latest`, as soon as this step is durable. */
+/** Answers the pending admin commands whose deadline is at most `latest`, as soon as this step is durable. */
 function answerOrders(state: State, refusal: string | undefined, latest = Infinity): void {
   for (const [request, deadline] of state.upgrade.orders) {
     if (deadline > latest) continue;

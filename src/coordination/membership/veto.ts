@@ -1,11 +1,11 @@
 /**
- * An operator's veto: a slave votes against all writes, or no longer does, where slaves vote (two-phase).
+ * The admin command that makes a slave start or stop voting against all writes (only with `two-phase`).
  *
  *     order ─► the slave is told ─► it says that it has heard ─► the order is answered
  *                                └─► it is lost, or says nothing ─► refused
  *
- * So when the operator has the answer, no more writes are done. Only the slave keeps the veto in mind, and it ends with
- * the process.
+ * So once the operator has the reply, the veto is in effect. It is kept only in the slave's memory, and ends with that
+ * process.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
@@ -15,7 +15,7 @@ import { named, type Phrase, phrase } from '../../common/text/phrase.ts';
 
 const ANSWER_MS = 2_000;
 
-/** Sends the veto order to the slave. Returns the reason if it is refused. */
+/** Sends the veto command to the slave. Returns the reason if the command is refused. */
 export function orderVeto(
   state: State,
   request: number,
@@ -32,7 +32,7 @@ export function orderVeto(
 
 const isReachable = ({ sessions }: State, slave: SlaveId): boolean => sessions.get(slave)?.link !== undefined;
 
-/** The slave has heard the order. */
+/** Handles the slave's confirmation of a veto command. */
 export function onVetoing(state: State, slave: SlaveId, isOn: boolean): void {
   for (const [request, veto] of state.vetoes) {
     if (veto.slave !== slave || veto.isOn !== isOn) continue;
@@ -44,7 +44,7 @@ export function onVetoing(state: State, slave: SlaveId, isOn: boolean): void {
   }
 }
 
-/** Gives up orders whose slave cannot be reached any more. To be called on each tick. */
+/** Fails the veto commands whose slave is unreachable or has not answered in time. Call this on each tick. */
 export function giveUpVetoes(state: State): void {
   for (const [request, { slave, until }] of state.vetoes) {
     if (isReachable(state, slave) && state.now < until) continue;

@@ -1,6 +1,6 @@
 /**
- * The placement of a cluster with one partition. It has no load to balance, and each change of the owner costs the clients of
- * Sentinel their connections. So the ring only fills places that are free:
+ * The placement of a cluster with one partition. There is no load to balance, and each change of owner disconnects
+ * Sentinel clients. So existing members stay, and the ring only fills vacancies. The order of preference is:
  *
  *     members ─► slaves that had a place ─► those that the ring names ─► the rest        in each group the live ones first
  *
@@ -12,13 +12,13 @@
 import type { SlaveId } from '../../common/ids.ts';
 
 export interface SinglePartition {
-  /** The slaves that may be given a place, dead ones in their rejoin grace included. */
+  /** The slaves that may hold a replica, including dead slaves in their rejoin grace. */
   readonly slaves: readonly SlaveId[];
   readonly dead: ReadonlySet<SlaveId>;
   readonly zones: ReadonlyMap<SlaveId, string>;
   /** The present members, the owner first. */
   readonly members: readonly SlaveId[];
-  /** The slaves that had a place so far: learners, and members that are expected back. */
+  /** The slaves of the previous placement, including learners, and members that are expected back. */
   readonly placed: readonly SlaveId[];
   /** The ring's placement. */
   readonly ring: readonly SlaveId[];

@@ -80,8 +80,8 @@ function choose({ members, byZone }: Choice, { zoneOf }: Zones, slave: number): 
 const isDue = ({ choice, round }: Round, zone: number): boolean => choice.byZone[zone] === round;
 
 /**
- * Takes the next slave with room from each zone whose turn it is. If some zones had none, returns the full slaves that
- * the walk met.
+ * Picks the next slave with spare capacity from each zone that is due in this round. If some zone has no such slave,
+ * returns the full slaves that were skipped.
  */
 function walkRound(circle: Circle, load: Load, at: Round): readonly number[] {
   const { choice, zones, round } = at;

@@ -1,8 +1,8 @@
 /**
  * How many partitions an owner sends, and a learner receives, at the same time.
  *
- * Missing replicas are made quickly, and so are those that a leaving slave must hand over. Copies for balance can wait, so
- * they leave the machines to the clients. But a small partition takes round trips rather than work, so many go together.
+ * Missing replicas, and those of a leaving slave, are copied with high concurrency. Rebalancing can wait, so it runs
+ * slowly and leaves resources to clients. Small partitions cost mostly round trips, so many are copied at once.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import type { SlaveReport } from '../../common/message/control.ts';

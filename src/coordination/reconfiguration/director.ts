@@ -40,7 +40,7 @@ import { unableToLearn } from './learners.ts';
 import { joined, named, partitionsPhrase, phrase, variants } from '../../common/text/phrase.ts';
 
 /**
- * A plan looks at every partition. Up to this number it is cheap enough for every step; beyond, plans are made less
+ * Planning visits every partition. With up to this many partitions it runs in every step; with more, it runs less
  * often.
  */
 const PLANNED_EACH_STEP_MAX = 1_024;
@@ -113,8 +113,8 @@ function restingOf(state: State): ReadonlySet<Partition> {
 }
 
 /**
- * Which slave must give way where two cannot reach each other. The criteria, in order: worse health, cut off from more
- * slaves, more suspect, more complaints against it, the later name.
+ * Decides which slave is removed when two slaves cannot reach each other. The criteria, in order: worse health, cut off
+ * from more slaves, more suspect, more complaints against it, the name that sorts last.
  */
 function yielding(state: State): ReadonlyMap<SlaveId, ReadonlySet<SlaveId>> {
   const heard = complaints(state.tally, state.now);
@@ -168,7 +168,7 @@ function noteLost(state: State, steps: readonly Step[]): void {
   state.effects.push({ kind: 'view-changed', view: state.view, unavailable: new Set(lost.keys()) });
 }
 
-/** Starts lost partitions again on live slaves, under a new number (N5). What nobody there holds is given up for good. */
+/** Restarts lost partitions on live slaves, under a new epoch (N5). Data that those slaves lack is lost for good. */
 export function forfeit(state: State, partitions: readonly Partition[]): void {
   const number = nextLife(state);
   const results = new Map(partitions.map((partition) => [partition, startAgain(state, partition, number)]));
@@ -264,12 +264,12 @@ function busySlaves(state: State): Map<SlaveId, number> {
   return busy;
 }
 
-/** Sends the owner its order for a grow. It may be sent twice: the owner knows it by its number. */
+/** Tells the owner to start or cancel a grow. Resending is safe: the owner recognizes the grow by its epoch. */
 export function orderGrow(state: State, partition: Partition): void {
   const intention = state.intentions.get(partition);
   const grow = state.grows.get(partition);
   if (intention?.kind !== 'grow' || grow?.epoch !== intention.epoch) return;
-  // Send no order before its epoch is durable. Otherwise a crash could give the same epoch to something else (N1).
+  // Send nothing before the epoch is durable. Otherwise the same epoch could be reused after a crash (N1).
   if (intention.epoch > state.durableNumber) return;
   const { epoch: base, members, ownerNonce } = configurationAt(state, partition);
   const owner = members[0];
@@ -294,7 +294,7 @@ export function dropGrow(state: State, partition: Partition, epoch: Epoch): void
   orderGrow(state, partition);
 }
 
-/** The owner has adopted the larger list. The result is journaled, then announced (G3). */
+/** Handles the owner's report that the learner has become a member. The result is journaled, then announced (G3). */
 export function onGrown(
   state: State,
   slave: SlaveId,

@@ -1,8 +1,8 @@
 /**
- * Holds back a fence that has its answers, because the members that it would remove may be the only ones with the data.
+ * Delays the completion of a fence when the members that it would remove may hold the only complete copy of the data.
  *
- * They stay members, and are asked when they register again. One that an operator has forgotten, or that has come back with
- * another store, is not waited for.
+ * Those slaves stay members, and are sent the fence when they register again. The fence does not wait for a slave that
+ * an operator has forgotten, or that has returned with another store.
  */
 import { type Hold, HOLDS_MAX } from '../../common/message/holds.ts';
 import { after } from '../../common/time.ts';
@@ -12,7 +12,10 @@ import { unableToLearn } from './learners.ts';
 
 /** Machines that lose power together are mostly back within this time of each other. */
 const SECOND_ANSWER_MS = 15_000;
-/** With F9, the wait for one of two missing members covers a slow boot, too. One death alone never causes that wait. */
+/**
+ * The longer wait in symmetric mode (F9) when several members are missing. It allows for a slow boot, and never applies
+ * after a single failure.
+ */
 const SLOW_BOOT_MS = 600_000;
 
 /** Why the fence must not end with this result; undefined if it may. */
@@ -64,8 +67,9 @@ export function isTooFew(state: State, round: FenceRound, result: Configuration)
 }
 
 /**
- * For how long to wait yet if the only answer is from a machine that has lost power, while other members may still be starting. Its
- * WAL may have lost its last commit, which looks like a torn write, unless it has caught up with an owner since (F10).
+ * How much longer to wait for a second answer, if the only answer is from a rebooted machine and other members may
+ * still be starting. That machine's WAL may have lost its last commit, which looks like a torn write, unless it has
+ * since caught up with an owner (F10).
  */
 function doubtLeftMs(state: State, round: FenceRound, result: Configuration): number {
   const [only, second] = round.answers;
@@ -77,7 +81,10 @@ function doubtLeftMs(state: State, round: FenceRound, result: Configuration): nu
   return after(rebootedAt, waitMs) - state.now;
 }
 
-/** Whether only damaged members would be left, from which no other can be rebuilt, while one that is missing may be sound (F10). */
+/**
+ * Whether only damaged members would remain, while a missing member may be intact. No replica can be rebuilt from a
+ * damaged member (F10).
+ */
 const isAllDamaged = (state: State, round: FenceRound, result: Configuration): boolean =>
   result.members.every(({ slave }) => state.sessions.get(slave)?.damaged !== undefined) &&
   removedBy(state, round, result).some(({ slave }) => !round.answers.has(slave) || !isAlive(state, slave));

@@ -78,7 +78,7 @@ export function startFences(state: State, steps: readonly (Step & { kind: 'fence
   });
 }
 
-/** Sends a slave all durable fences that it has not answered yet, or only those with the number `only`. */
+/** Sends a slave all durable fences that it has not answered yet, or just the fences with the epoch `only`. */
 export function askFence(state: State, slave: SlaveId, only?: Epoch): void {
   const asked = { fence: new Map<Epoch, Partition[]>(), calm: new Map<Epoch, Partition[]>() };
   for (const [partition, round] of state.fences) {
@@ -219,8 +219,8 @@ export const isAwaited = (state: State, { slave, store }: Member): boolean =>
   isAlive(state, slave) && state.view.slaves.get(slave)?.store === store;
 
 /**
- * When the last lease of a slave that has not answered ends. Those that answered rely on none any more (F2). The
- * remaining time counts from the arrival of the answer, with clock drift added.
+ * When the last lease expires that is held by a slave which has not answered the fence. Slaves that have answered no
+ * longer use their leases (F2). Each reported duration counts from the arrival of its answer, plus clock drift.
  */
 function leasesEnd(answers: ReadonlyMap<SlaveId, HeardAnswer>): Instant {
   let end = 0;
@@ -234,8 +234,8 @@ function leasesEnd(answers: ReadonlyMap<SlaveId, HeardAnswer>): Instant {
 }
 
 /**
- * A member that was to be left out stays if there would be too few without it, and it has answered. If it is still cut off or
- * sick, the next fence follows, but not before a failure timeout is over.
+ * The fence's result. A member that was to be excluded is kept if it has answered, and the partition would otherwise
+ * have too few members. If it is still cut off or sick, another fence follows, at most once per failure timeout.
  */
 function bestResultOf(state: State, partition: Partition, round: FenceRound): Configuration | undefined {
   const result = resultOf(state, partition, round);
@@ -267,7 +267,7 @@ function effectiveOf(journaled: Configuration, answers: ReadonlyMap<SlaveId, Hea
   return effective;
 }
 
-/** This attempt has failed. The planner finds the intention and tries again under a new number. */
+/** Abandons a failed fence. The planner finds its intention, and retries under a new epoch. */
 function giveUp(state: State, partition: Partition): void {
   state.fences.delete(partition);
   state.resting.set(partition, after(state.now, answerTimeoutMsOf(state)));

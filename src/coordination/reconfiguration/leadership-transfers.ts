@@ -18,8 +18,9 @@ import { severityIn } from '../health/severity.ts';
 type Fence = Step & { readonly kind: 'fence' };
 
 /**
- * One in this many partitions is handed over at a time. A leaving slave has little time, so its batches are larger. One that
- * steps down may be a member of all partitions, and those that are left when its time is over fail over together.
+ * The batch sizes: one in this many partitions is handed over at a time. A draining slave has little time, so its
+ * batches are larger. A stopping slave gets the largest: it may be in all partitions, and any that remain at its
+ * deadline fail over together.
  */
 export const ONE_IN = { stopping: 4, leaving: 16, balance: 64 };
 

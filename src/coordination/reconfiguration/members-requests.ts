@@ -1,5 +1,5 @@
 /**
- * Tells owners which members are wanted for their partitions, and hears what became of it (`--replication raft`).
+ * With `--replication raft`: asks owners to change their partitions' members, and records the results.
  *
  *     request ─► the owner ─► its members agree ─► elected ─► journaled ─► announced
  *
@@ -24,7 +24,10 @@ const REPEAT_MS = 1_000;
 
 type MembersRequestStep = Step & { readonly kind: 'wish' };
 
-/** Sends the requests that are due, a limited number of changes at a time, and takes back copies that are not wanted any more. */
+/**
+ * Sends the requests that are due, a limited number at a time, and cancels the copying of replicas that are no longer
+ * wanted.
+ */
 export function sendMembersRequests(state: State, steps: readonly MembersRequestStep[]): void {
   const { membersRequests, now } = state;
   const letters = new Map<SlaveId, MembersRequest[]>();

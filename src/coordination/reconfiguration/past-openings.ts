@@ -1,5 +1,5 @@
 /**
- * How the owners of a partition began, after a fence or an election, as far as that is needed to recognize a second history (N6).
+ * Records the state of a partition's log whenever an owner took over, to detect a second (diverged) history (N6).
  *
  *     ── epoch 5 ──┬── epoch 6 ──── epoch 8 ──►                             the first history, which only B still has
  *                  └─ A is put back ─────────── epoch 6 ──── epoch 9 ──►    the second, which the journal knows
@@ -20,7 +20,7 @@ import { type Configuration, ELECTIONS_MAX } from '../../common/view.ts';
 export interface PastOpenings {
   /** The openings of both elections and fences, oldest first. */
   readonly elections?: readonly PastOpening[] | undefined;
-  /** The nonces of the members' starts, as they were last seen at an opening. */
+  /** Each member's boot nonce, as last seen at an opening. */
   readonly starts?: Readonly<Record<StoreId, string>> | undefined;
 }
 
@@ -31,15 +31,20 @@ interface PastOpening extends Pick<Configuration, 'epoch' | 'ownerNonce'> {
   /** Only after a fence: the epoch of that log's last entry. */
   readonly endEpoch?: Epoch | undefined;
   readonly opening?: Opening | undefined;
-  /** Only after a fence: configurations before this epoch may have had entries that were rightly lost since. */
+  /**
+   * Only after a fence: entries committed before this epoch may have been lost legitimately, so they are not compared.
+   */
   readonly wholeSince?: Epoch | undefined;
-  /** A member has started since the opening before, perhaps from a snapshot. */
+  /** Whether a member has restarted since the previous opening, perhaps from a snapshot. */
   readonly followsStart?: boolean | undefined;
   /** The members that have been away since this opening. */
   readonly missedBy?: readonly StoreId[] | undefined;
 }
 
-/** The most openings that the journal keeps of each kind: the latest elections, those that follow a start, and the first that somebody has missed. */
+/**
+ * How many openings the journal keeps of each kind: elections, openings after a restart, and the first opening that an
+ * absent member missed.
+ */
 export const KEPT_MAX = 16;
 
 interface Opened extends HeldPartition, Pick<PastOpening, 'wholeSince' | 'endEpoch'> {
@@ -48,8 +53,8 @@ interface Opened extends HeldPartition, Pick<PastOpening, 'wholeSince' | 'endEpo
 }
 
 /**
- * Adds an opening. `startOf`: the nonce with which a store is registered; undefined if it is away. `startsMax`: how
- * many openings that follow a start are kept.
+ * Adds an opening. `startOf`: a store's boot nonce; undefined if it is not registered. `startsMax`: how many openings
+ * after a restart are kept.
  */
 export function withOpening(
   { elections: earlier = [], starts: known = {} }: PastOpenings,
@@ -65,8 +70,8 @@ export function withOpening(
     if (start !== undefined) starts[store] = start;
   }
   const followsStart = members.some(({ store }) => starts[store] !== known[store]);
-  // A shorter or older log exposes more foreign entries. So after a rollback, the new opening lists the absent stores
-  // again.
+  // An opening with a shorter or older log detects more diverged entries. So after a rollback, the new opening lists
+  // the absent stores again.
   const convictsAsMuch = (one: PastOpening): boolean =>
     one.endSeq <= endSeq && (one.endEpoch ?? 0) <= (endEpoch ?? epoch);
   const missing = new Set(missedIn(earlier.filter(convictsAsMuch)));
@@ -83,10 +88,11 @@ const missedIn = (openings: readonly PastOpening[]): readonly StoreId[] =>
   openings.flatMap(({ missedBy = [] }) => missedBy);
 
 /**
- * What still holds of the openings when a fence begins with the configuration `before`, and with a log that ends at `best`.
+ * The openings that remain valid when a fence starts from the configuration `before`, with a log that ends at `best`.
  *
- * The members of `before` have returned since they were missed, perhaps by a grow, which is no opening. And all of that log is now
- * committed (F4), also a tail that an earlier fence had left out, and that has come back with a snapshot.
+ * Members of `before` no longer count as absent: they may have returned by a grow, which records no opening. Openings
+ * that contradict `best` are dropped, since that whole log is now committed (F4), even a tail that an earlier fence cut
+ * off and a snapshot brought back.
  */
 export function openingsInForce(
   { elections = [], starts }: PastOpenings,
@@ -113,7 +119,9 @@ function worthKeeping(openings: readonly PastOpening[], startsMax: number): read
   return openings.filter((one) => kept.has(one));
 }
 
-/** Where members elect their owner, a forfeit may drop committed entries. It begins a new range of epochs. */
+/**
+ * The range of epochs that `epoch` is in. With `raft`, each forfeit starts a new range, and may drop committed entries.
+ */
 const lifeOf = (epoch: Epoch): number => Math.floor(epoch / ELECTIONS_MAX);
 
 /** Nothing is compared across a point at which committed entries may have been dropped. */

@@ -1,5 +1,6 @@
 /**
- * The starts of slaves that fences have made the owner of a partition, so that a second history is recognized (N6).
+ * Records which slave processes have owned a partition, to detect a second (diverged) history (N6). A *start* is one
+ * run of a slave process, identified by its boot nonce.
  *
  *     ── epoch 5, start a1 ──┬── epoch 6, a1 ──── epoch 7, b2 ──►           the first history
  *                            └─ all are put back ──── epoch 6, a3 ──►       the second, which the journal knows
@@ -20,21 +21,21 @@ export interface PastOwners {
 }
 
 /**
- * The span from the first to the last epoch in which one start was the owner. Others may have been the owner in
- * between.
+ * The range from the first to the last epoch in which one slave process was the owner. Other processes may have been
+ * the owner in between.
  */
 interface Tenure {
   readonly nonce: string;
   readonly from: Epoch;
-  /** The leader's wall clock when this start became the owner; 0 if that is not known. */
+  /** The leader's wall clock when this process became the owner; 0 if that is not known. */
   readonly at: number;
   /** The epoch at which the next owner took over. */
   readonly until?: Epoch | undefined;
 }
 
 /**
- * Records that a fence has turned the configuration `before` into `result`, at the wall time `at`. At most `keptMax`
- * starts are kept. Transfers back and forth between running slaves add none.
+ * Records that a fence has turned the configuration `before` into `result`, at the wall time `at`. The list has at most
+ * `keptMax` entries, one per process, so transfers back and forth do not lengthen it.
  */
 export function withOwner(
   past: PastOwners | undefined,
@@ -57,7 +58,9 @@ const beginningWith = ({ epoch, ownerNonce }: Configuration): PastOwners => ({
   list: [{ nonce: ownerNonce, from: epoch, at: 0 }],
 });
 
-/** Whether no fence of this journal has led to that configuration. False if it cannot be told. */
+/**
+ * Whether the journal shows that the configuration's owner process was not the owner at that epoch. False if unknown.
+ */
 export function hasUnknownOwner({ epoch, ownerNonce }: Configuration, past: PastOwners | undefined): boolean {
   if (past === undefined || epoch < past.since) return false;
   return !past.list.some(

@@ -2,8 +2,9 @@
  * What the journal keeps of a partition's past, so that a *second history* is recognized when it returns (N6): its openings
  * (`past-openings.ts`), its owners (`past-owners.ts`), and here the members that fences have removed.
  *
- * A removed member has adopted no configuration that those who stay do not know, except one with an added member. That shows a
- * second history even if its owner has not started anew, as when a virtual machine is resumed with its memory.
+ * Within one history, a removed member cannot have a newer configuration than the remaining members knew, except from a
+ * grow. This rule detects a second history even if its owner has not restarted, as when a virtual machine is resumed
+ * with its memory.
  */
 import type { Epoch, Partition, StoreId } from '../../common/ids.ts';
 import type { HeldPartition, LogEnd } from '../../common/message/control.ts';
@@ -18,7 +19,7 @@ export interface Removal {
   /** The epoch and the number of members of the newest configuration before the removal. */
   readonly known: Epoch;
   readonly size: number;
-  /** Where the best log ended. Only versions that keep no openings of fences have written it. */
+  /** Where the best log ended. Written only by earlier versions, which recorded no openings for fences. */
   readonly endSeq?: number | undefined;
 }
 
@@ -28,7 +29,9 @@ export interface Removals extends PastOpenings {
   /** Oldest first. */
   readonly list: readonly Removal[];
   readonly owners?: PastOwners | undefined;
-  /** No fence after this epoch can have dropped committed entries, as one may with `--durability os`. */
+  /**
+   * The epoch since which no fence can have dropped committed entries. With `--durability os`, a fence may drop some.
+   */
   readonly wholeSince?: Epoch | undefined;
 }
 
@@ -49,12 +52,15 @@ export interface FenceOutcome {
 const REMOVALS_MAX = 16;
 
 /**
- * How many openings that follow a start are kept for all partitions together, since a failover rewrites each one's
- * past.
+ * How many openings after a restart are kept across all partitions. The total matters, since a failover rewrites the
+ * record of every affected partition.
  */
 const STARTS_IN_ALL = 512;
 
-/** `starts`: the nonces with which the stores are registered. `partitions`: how many the cluster has. */
+/**
+ * A partition's recorded past after a fence. `starts`: the boot nonces of registered stores. `partitions`: the
+ * cluster's partition count.
+ */
 export function pastAfter(
   past: Removals | undefined,
   outcome: FenceOutcome,
@@ -97,7 +103,7 @@ export function removalsAfter(
   result: Configuration,
   removed: readonly Removal[],
 ): Removals {
-  // A forfeit starts the list anew, since nothing is known of what the members before it hold.
+  // A forfeit starts a new list, since it is unknown what the earlier members hold.
   if (before === undefined || result.since === result.epoch)
     return { since: result.epoch, list: removed, wholeSince: result.epoch };
   const isOutdated = ({ store }: Removal): boolean =>

@@ -90,7 +90,7 @@ function excluded(situation: Situation, partition: Partition, live: readonly Mem
   return gone.size < slaves.length ? [...gone] : [];
 }
 
-/** There is an intention: let it go on, cancel it, or try again under a new number. */
+/** Plans for a partition with a pending fence or grow: lets that continue, cancels it, or retries under a new epoch. */
 function onward(
   situation: Situation,
   partition: Partition,
@@ -121,7 +121,7 @@ const isLearning = (situation: Situation, { learner, learnerNonce }: Intention &
   situation.view.slaves.get(learner.slave)?.boot.nonce === learnerNonce &&
   !situation.avoided.has(learner.slave);
 
-/** A new attempt asks every slave that an earlier one may have made a member. */
+/** Plans a new fence, which includes every slave that an earlier attempt may have made a member. */
 function takeUp(
   situation: Situation,
   partition: Partition,

@@ -11,7 +11,7 @@ import { configurationAt, setConfigurations, type State, traitsOf } from '../sta
 import { sumResults } from '../reporting/summary.ts';
 import { type Removals, removalsAfter } from './removals.ts';
 
-/** Journals these partitions and the last number in one commit. `then` runs when it is durable. */
+/** Journals these partitions and the last epoch in one commit. `then` runs when the commit is durable. */
 export function journal(state: State, partitions: Iterable<Partition>, then: () => void): void {
   for (const partition of partitions) {
     const configuration = configurationAt(state, partition);

@@ -26,7 +26,7 @@ export function selfGovernedStep(
     return { kind: 'lost', partition, slaves: dead.map(({ slave }) => slave) };
   }
   const [owner] = members;
-  // Only an open owner can change its members. If it is dead, the others elect another one first.
+  // Only a serving owner can change the members. If the owner is dead, the other members elect a new owner first.
   if (owner === undefined || !live.includes(owner) || !situation.serving.has(partition)) return undefined;
   const membersRequest =
     reliefFor(situation, partition, live) ??
@@ -75,7 +75,7 @@ function membersRequestFor(situation: Situation, partition: Partition, present: 
   if (!wanted.every(isHere)) return undefined;
   const [leads] = wanted;
   if (leads !== undefined && leads !== owner.slave) return { leads };
-  // With another store than the list names, a slave will never be that member again.
+  // This includes a slave that has returned with another store, and so can never act as that member again.
   const surplus = members.find(({ slave }) => situation.alive.has(slave) && !wanted.includes(slave));
   const goes = surplus ?? (members.length > listMax(situation, wanted) ? dead[0] : undefined);
   return goes && { goes };
@@ -85,7 +85,7 @@ function membersRequestFor(situation: Situation, partition: Partition, present: 
 const listMax = ({ view }: Situation, wanted: readonly SlaveId[]): number =>
   Math.max(wanted.length, view.settings.replicas);
 
-/** The first slave that should be a member and is none, with the store that it has now. */
+/** The first wanted slave that is not a member yet, with its current store. */
 function newcomer(
   situation: Situation,
   { members, live }: Present,

@@ -5,7 +5,7 @@ import type { Member, View } from '../../common/view.ts';
 import type { Placement } from '../placement/placement.ts';
 import { severityIn } from '../health/severity.ts';
 
-/** What is journaled before anybody hears of a step (N1). */
+/** A planned step, which is journaled before any slave is told of it (N1). */
 export type Intention =
   | {
       readonly kind: 'fence';
@@ -46,7 +46,7 @@ export type Step =
     }
   /** The grow has no purpose any more. The owner is asked to drop it, or to say that it has already adopted it. */
   | { readonly kind: 'drop-grow'; readonly partition: Partition; readonly epoch: Epoch }
-  /** For members that govern themselves: what their owner is asked to do. */
+  /** With `raft`: a request to the owner to change the partition's members or owner. */
   | {
       readonly kind: 'wish';
       readonly partition: Partition;
@@ -65,7 +65,10 @@ export interface Situation {
   readonly intentions: ReadonlyMap<Partition, Intention>;
   /** Partitions whose intention is being carried out. Other intentions are from before the last restart. */
   readonly underWay: ReadonlySet<Partition>;
-  /** For live slaves that cannot reach each other: to which others each must give way. */
+  /**
+   * For each live slave, the peers that it cannot reach and that take priority: it leaves the partitions shared with
+   * them.
+   */
   readonly cut: ReadonlyMap<SlaveId, ReadonlySet<SlaveId>>;
   /** Members that cannot be brought in sync, or whose machine restarted under `--durability os` (I4). */
   readonly unfit: ReadonlyMap<Partition, ReadonlySet<SlaveId>>;

@@ -41,7 +41,10 @@ export function retarget(state: State): void {
   if (isGraceOver) state.mustPlan = true;
 }
 
-/** Writes wait for a second member, so no dead slave is waited for while another one could take its place (F9). */
+/**
+ * Ends all rejoin graces if a partition has too few live members for writes, so that dead slaves are replaced at once
+ * (F9).
+ */
 function giveUpDead(state: State): void {
   const { membersMin } = settingsOf(state);
   if (

@@ -7,7 +7,7 @@ import { note, type State } from '../state.ts';
 /** Archivers report every few seconds. Only the first report in each period of this length is journaled. */
 const JOURNAL_MS = 60_000;
 
-/** Another archiver covers a gap if it has come `COVERED_MS` further, and to within `FRESH_MS` of now. */
+/** One archiver's gap is ignored if another archiver is `COVERED_MS` further ahead, and within `FRESH_MS` of now. */
 const COVERED_MS = 5_000;
 const FRESH_MS = 20_000;
 
@@ -34,7 +34,7 @@ export function noteArchive(state: State, report: ArchiveReport | undefined): un
 const periodOf = (archive: ArchiveStatus | undefined): number | undefined =>
   archive && Math.floor(archive.reportedAt / JOURNAL_MS);
 
-/** How far this archiver has come. If it has lost everything, the start of its gap tells. */
+/** The time up to which this archiver can restore, or the start of its gap if it has lost everything. */
 const reachOf = ({ upTo, gap }: ArchiveReport): number => upTo || (gap?.from ?? 0);
 
 function merged(before: ArchiveStatus | undefined, report: ArchiveReport, now: number): ArchiveStatus {

@@ -1,8 +1,8 @@
 /**
  * Tells operators of applications that need all their keys in one partition.
  *
- * Any client can cause this event, and it must not push others out of the log. So it is bounded by what the log itself holds,
- * which also counts what earlier leaders have noted.
+ * Any client can cause this event, so it is rate-limited to keep it from flooding the event log. The limit counts the
+ * events in that log, and so also holds across changes of leader.
  */
 import { type CrossSlot, withoutPorts } from '../../common/message/cross-slot.ts';
 import { note, type State } from '../state.ts';

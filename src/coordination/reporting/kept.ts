@@ -1,4 +1,4 @@
-/** A value that is computed again only when its mark changes. */
+/** A cached value that is recomputed only when its key, `mark`, changes. */
 export class Kept<Mark, Value> {
   readonly #compute: (mark: Mark) => Value;
   #kept: { readonly mark: Mark; readonly value: Value } | undefined;

@@ -10,15 +10,15 @@ import type { MachineStatus, ServerStatus } from '../../common/message/admin.ts'
 import type { Usage } from '../../common/message/usage.ts';
 import type { View } from '../../common/view.ts';
 
-/** What a coordination server knows of a program: of itself, of another one, or of a slave. */
+/** What a coordination server knows about one process: itself, another coordination server, or a slave. */
 export interface Contact {
   /** Identifies the machine: all programs at one address have the same value. */
   readonly host: string;
-  /** The program's directory that keeps the journal, or could. */
+  /** The store id with which the process votes on the journal, or could. */
   readonly voter: StoreId | undefined;
   /** Whether the program is connected, and has answered if it was asked. */
   readonly isHeard: boolean;
-  /** Whether the program's directory has every change of the journal. */
+  /** Whether the process has stored every change of the journal. */
   readonly isUpToDate: boolean;
   readonly usage?: Usage | undefined;
 }
@@ -72,7 +72,7 @@ export function machinesOf(view: View, { servers, slaves }: Contacts): readonly 
     });
   }
   for (const server of servers.filter(({ beside }) => beside === undefined)) {
-    // For a `piazza-server` that was never heard, `host` is just its listed address.
+    // For a `piazza-server` that has never connected, `host` is just its listed address.
     const address = server.host === server.address ? clientAddressOf(server, machines[0]) : undefined;
     const machine =
       address === undefined ? at(server.host) : add(server.host, { address, servers: [], slaves: [] });

@@ -1,11 +1,11 @@
 /**
- * The picture of the cluster that the dashboard shows, and what has changed in it since the last look.
+ * The snapshot ("picture") of the cluster that the dashboard shows, and the changes since the last poll.
  *
  *     state ──pictureOf──► the whole picture, for a page that opens
  *     state ──look───────► only what is different, ten times a second
  *
- * While nothing happens, a look compares a few references. Otherwise it compares those of each partition, and writes
- * only the rows that differ.
+ * While nothing happens, a poll (`look`) compares only a few object references. Otherwise it compares each partition,
+ * and outputs only the rows that differ.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import {
@@ -26,7 +26,7 @@ import { present } from './status.ts';
 
 const EVENTS_SHOWN = 100;
 
-/** Slaves report their numbers of keys all the time. With more slaves, these are looked at less often. */
+/** Key counts change constantly, so they are sampled at an interval, which grows with the number of slaves. */
 const KEYS_MS_MIN = 1_000;
 const KEYS_MS_PER_SLAVE = 50;
 
@@ -68,7 +68,7 @@ function slaveOf(state: State, record: SlaveRecord, at: number): PictureSlave {
     ownKeys: report?.ownKeys ?? 0,
     previousKeys: report?.previousKeys ?? 0,
     ...(report?.isLowOnSpace === true ? { isLowOnSpace: true } : {}),
-    // Rounded to whole seconds, so that the time does not differ at every look.
+    // Rounded to whole seconds, so that the time does not differ at every poll.
     ...(backIn > 0 ? { backAt: 1_000 * Math.round((at + backIn) / 1_000) } : {}),
   };
 }
@@ -126,7 +126,7 @@ export class PictureChanges {
   #view: View | undefined;
   #target: State['target'] = [];
   #serving = 0;
-  /** Whether some partition was unsettled at the last look. If so, the next look must compare all rows. */
+  /** Whether some partition was unsettled at the last poll. If so, the next poll must compare all rows. */
   #isBusy = true;
   #rows: readonly SeenRow[] = [];
   readonly #slaves = new Map<string, SeenSlave>();
@@ -136,7 +136,7 @@ export class PictureChanges {
   #window = 0;
   readonly #heard = new Map<string, number>();
 
-  /** What has changed since the last look; undefined if nothing has. The first look returns everything. */
+  /** What has changed since the last call; undefined if nothing has. The first call returns everything. */
   look(state: State, at: number): PictureChange | undefined {
     const change: PictureChange = {
       at,

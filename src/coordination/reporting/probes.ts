@@ -48,7 +48,7 @@ const DOWN_SHOWN_MAX = 4;
 
 const NO_QUORUM = 'the metadata log would have no quorum';
 
-/** `asker`: the directory of the coordination server that was probed. */
+/** Why a machine is not ready. `asker`: the store id of the coordination server that was probed. */
 export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): Phrase | undefined {
   const beside = contacts.servers.find(({ voter }) => voter === asker)?.beside;
   const voters = votersAmong(everybodyIn(contacts).filter(({ isHeard }) => isHeard));
@@ -170,7 +170,7 @@ function whyAbsent(state: State, contacts: Contacts, slave: SlaveId): Phrase | u
     : phrase`${namedSlave(slave)} does not answer`;
 }
 
-/** A slave that restarts quickly is still a member. Only its own report says that this start is in sync. */
+/** A slave that restarts quickly stays a member, so only a report from the new process shows that it has caught up. */
 function whyBehind({ view, sessions }: State, slave: SlaveId): Phrase | undefined {
   const stage = view.slaves.get(slave)?.stage;
   if (stage === 'draining' || stage === 'suspect') return phrase`${namedSlave(slave)} is ${stage}`;
@@ -206,7 +206,10 @@ function whyUnsettled(state: State): Phrase | undefined {
   return undefined;
 }
 
-/** A rolling restart that went on now could leave no member that can search (Q7). Only a cluster of one partition has indexes. */
+/**
+ * Names a member whose search indexes are not ready: continuing a rolling restart could leave no member that can search
+ * (Q7). Only a single-partition cluster has indexes.
+ */
 function whyIndexing(state: State): Phrase | undefined {
   const members = state.view.configurations.slice(0, 1).flatMap((only) => holdersOf(state, only, 0));
   const indexesAt = (slave: SlaveId) => state.sessions.get(slave)?.report?.indexes;
@@ -274,8 +277,8 @@ function lackOfLeader({ servers, slaves, lists }: Contacts, lost: FailureDomain)
 }
 
 /**
- * Lists the programs that are down, as the likely cause of a failed probe. Those to which `worded` gives one name
- * appear once.
+ * Lists the processes that are down, as the likely cause of a failed probe. Names that `worded` renders alike appear
+ * once.
  */
 export function downText({ view }: State, { servers }: Contacts, worded = ringText): string {
   const down = [
@@ -288,7 +291,10 @@ export function downText({ view }: State, { servers }: Contacts, worded = ringTe
   return ` (down: ${[...shown].join(', ')}${more > 0 ? ` and ${more} more` : ''})`;
 }
 
-/** The status of one Redis says in other lines who is down. */
+/**
+ * Like `downText`, but empty when the cluster is presented as a single Redis, whose status lists down machines
+ * elsewhere.
+ */
 const downPhrase = (state: State, contacts: Contacts): Phrase => variants(downText(state, contacts), '');
 
 /** The live members that have all data of the partition at this index of the configurations. */
@@ -299,7 +305,7 @@ function holdersOf(state: State, { members }: Configuration, index: number): rea
   );
 }
 
-/** An owner that has restarted has opened nothing, even before its fence is planned. */
+/** Whether the partition is serving. It is not if its owner has restarted, even if no fence has been planned yet. */
 function isOpen(state: State, { members: [owner], ownerNonce }: Configuration, index: number): boolean {
   const partition = index as Partition; // An index of configurations is a partition.
   const isSameStart = owner !== undefined && state.sessions.get(owner.slave)?.nonce === ownerNonce;

@@ -30,7 +30,7 @@ export function restart(sum: ReportedSum): void {
   sum.samples = [];
 }
 
-/** Adds a slave's report. `before` is what the same start of the slave reported last. */
+/** Adds a slave's report. `before` is the previous value reported by the same process. */
 export function addReport(sum: ReportedSum, now: Instant, before: number, reported: number): void {
   const last = sum.samples.at(-1);
   if (last === undefined || now - last.at >= SAMPLED_EVERY_MS) {

@@ -244,7 +244,7 @@ function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, p
   };
 }
 
-/** The grace of a dead slave counts only if replicas are meant for it. */
+/** The remaining rejoin grace of a dead slave, shown only if the target placement still assigns it replicas. */
 function graceStatusOf({ grace, target, now }: State, id: SlaveId): Pick<SlaveStatus, 'graceLeftMs'> {
   const graceLeftMs = Math.ceil(rejoinLeftMs(grace, id, now));
   return graceLeftMs > 0 && target.some((slaves) => slaves.includes(id)) ? { graceLeftMs } : {};

@@ -6,7 +6,7 @@ import type { Trend } from '../../status/picture.ts';
 import { processReportsOf } from '../../common/message/process-reports.ts';
 import type { Usage } from '../../common/message/usage.ts';
 
-/** Reports and looks are not synchronised, so a rate is taken over several looks. */
+/** Reports and samples are not synchronised, so a rate is averaged over this many samples. */
 const LOOKS_KEPT = 6;
 
 const MIB = 1_048_576;
@@ -22,7 +22,7 @@ type Pair = readonly [before: Usage, now: Usage];
 export class Trends {
   #looks: readonly Look[] = [];
 
-  /** What nobody has reported is left out. `atMs`: by a monotonic clock. */
+  /** Samples the status, and returns the figures for which there are reports. `atMs`: monotonic time. */
   look(status: Status, atMs: number): Trend {
     const usages = new Map(
       processReportsOf(status).flatMap(({ server, slave, usage }) =>
@@ -61,8 +61,8 @@ const errorsOf = ({ errors }: Usage): number =>
   sumOf(errors.flatMap(({ name, count }) => (ROUTINE.includes(name) ? [] : count)));
 
 /**
- * The p99 write latency, as the upper bound of its bucket. The last bucket has none, and counts as twice the one
- * before.
+ * The p99 write latency, as the upper bound of its bucket. The last bucket is unbounded, so twice the previous bound is
+ * used.
  */
 function writeP99Of(pairs: readonly Pair[]): number | undefined {
   const bounds = [...BOUNDS_MS, 2 * Math.max(...BOUNDS_MS)];

@@ -1,8 +1,8 @@
 /**
- * The newest usage that has come over each link, and the offset of its sender's clock.
+ * The latest resource usage reported over each link, and the offset of the sender's clock.
  *
- * A report is late by the time that it took to come, so its clock seems further behind than it is. Of the last few, the fastest
- * counts: a leader that stands still for a moment does not make all clocks look wrong.
+ * Transit time makes the sender's clock seem further behind than it is. So the offset comes from the fastest of the
+ * last few reports, and a brief pause of the leader does not make all clocks look wrong.
  */
 import { type Usage, USAGE_AGE_MS_MAX, type UsageReport } from '../../common/message/usage.ts';
 import { after, type Instant } from '../../common/time.ts';

@@ -1,4 +1,4 @@
-/** The mean time of writes between two looks, from the sums that slaves report. */
+/** The mean write latency between two samples, from the totals that slaves report. */
 import type { SlaveId } from '../../common/ids.ts';
 import type { WriteTimes } from '../../common/message/trace.ts';
 
@@ -9,7 +9,10 @@ interface Reporting {
 export class WriteLatency {
   #before = new Map<SlaveId, WriteTimes>();
 
-  /** Undefined if no write was measured. A slave that is new, or has started again, counts from the next look on. */
+  /**
+   * The mean since the last call; undefined if no write was measured. A new or restarted slave counts from the next
+   * call.
+   */
   meanMs(sessions: ReadonlyMap<SlaveId, Reporting>): number | undefined {
     const now = new Map<SlaveId, WriteTimes>();
     let writes = 0;

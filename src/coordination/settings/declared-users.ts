@@ -1,13 +1,14 @@
 /**
- * When the users that the servers' configurations declare come into force (S4, S5).
+ * Decides when the users declared by the servers' configurations take effect (S4, S5). In this folder, a
+ * *configuration* is a server's config files and options, not a partition's members.
  *
  *     a server has started, or its configuration has changed
- *       ├─ no runtime change lives, or all are new and alike ──────► the configurations, merged
- *       ├─ one lives, and this configuration has changed ──────────► the users in force, restricted by it
- *       └─ one lives ──────────────────────────────────────────────► nothing, but a password ends `nopass`
+ *       ├─ no runtime change, or all servers have the same edit ───► the configurations, merged
+ *       ├─ a runtime change, and this configuration was edited ────► the users in force, restricted by the edit
+ *       └─ a runtime change, and no edit ──────────────────────────► no change, but a password ends `nopass`
  *
- * A change at run time, such as ACL SETUSER, lives until every server has restarted. Nothing else makes the users
- * change, so a failover never does. A server that is away counts with what it declared last.
+ * A runtime change, such as ACL SETUSER, lasts until every server has restarted. Nothing else changes the users, so a
+ * failover never does. For an absent server, its last declaration is used.
  */
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { fullLinesOf } from '../../redis/users/declared-lines.ts';
@@ -26,13 +27,11 @@ import { outvotedAfter, passwordsOf } from './outvoted-passwords.ts';
 
 export interface Declared {
   readonly all: Users;
-  /** Undefined if no configuration has ever named a user or a password. */
+  /** Undefined if no server's config files have ever named a user or a password. */
   readonly declarers: Declarers | undefined;
 }
 
-/**
- * The users after the declarations are applied. Undefined if no server has started, and no configuration has changed.
- */
+/** The users after the declarations are applied. Undefined if no server has restarted or changed its config files. */
 export function settled({ all, declarers }: Declared, declarations: Declarations): Declared | undefined {
   const before = declarers ?? NO_DECLARERS;
   const news = declarations.present.filter((one) => isNews(before, one));
@@ -55,7 +54,7 @@ export function settled({ all, declarers }: Declared, declarations: Declarations
   return { all: users, declarers: isHeld(next) && differs(users, next) ? next : withOverride(next, false) };
 }
 
-/** The record after a client has changed the users to `all`. */
+/** The updated `declarers` after a client has changed the users to `all`. */
 export function afterOverride({ all, declarers }: Declared): Declarers | undefined {
   if (declarers === undefined) return undefined;
   const next = { ...declarers, named: declarers.named.filter((name) => all.has(name)) };
@@ -74,8 +73,8 @@ export const fullTextOf = (declared: DeclaredUsers): string =>
   (declared.kind === 'set' ? declared.words : fullLinesOf(declared)).join('\n');
 
 /**
- * Whether only rules without effect were added or removed. That is no change of a configuration, but ACL LOAD must see
- * them.
+ * Whether the config files differ only in rules without effect. That does not count as a change, but ACL LOAD needs
+ * those rules.
  */
 const isReworded = (before: Declarers, after: Declarers): boolean =>
   after.configurations.some(({ digest, declared }) => {
@@ -109,7 +108,7 @@ const byConfigurations = (inForce: Users, declarers: Declarers): Users =>
     ? usersBy(undefined, inForce, declarers.named)
     : merged(wantedBy(inForce, declarers));
 
-/** Whether any one configuration would change the users in force. */
+/** Whether any single server's config files would change the users in force. */
 const differs = (inForce: Users, declarers: Declarers): boolean =>
   wantedBy(inForce, declarers).each.some((users) => !areSameUsers(users, inForce));
 
@@ -133,13 +132,15 @@ function usersAfter(inForce: Users, { before, after, changedDeclarations }: Step
   });
 }
 
-/** A new machine with the configuration of another is no change. */
+/**
+ * Whether a server's declared users have changed. A new server that declares the same as a known server is no change.
+ */
 function isChanged({ servers }: Declarers, { store, digest }: Declaration): boolean {
   const known = servers.find((one) => one.store === store);
   return (known === undefined ? servers : [known]).every((one) => one.digest !== digest);
 }
 
-/** Makes the user `default` need a password again, if the configurations demand one. */
+/** Makes the user `default` need a password again, if the config files require that. */
 function closed(inForce: Users, declarers: Declarers): Users {
   if (!isOpen(inForce)) return inForce;
   const wanted = byConfigurations(inForce, declarers);
@@ -174,8 +175,8 @@ function retiredAfter(
 }
 
 /**
- * The users that count as coming from a configuration. While some servers declare user lines and others only a
- * password, only `default` is added, since the lines may have narrowed its rights.
+ * The names of the users that count as defined by config files. While some servers declare full user lines and others
+ * only a password, only `default` is added, since those lines may have narrowed its rights.
  */
 function namedAfter(all: Users, declarers: Declarers): readonly string[] {
   const kinds = new Set(declarers.configurations.map(({ declared }) => declared.kind));

@@ -1,4 +1,4 @@
-/** What the coordination servers' configurations declare about users, and what the metadata log keeps of that (S4). */
+/** The users that each coordination server's config files declare, and the record of that in the metadata log (S4). */
 import type { StoreId } from '../../common/ids.ts';
 import type { UsersStatus } from '../../common/message/admin.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
@@ -8,7 +8,7 @@ interface Declarer {
   /** The name in messages for operators. */
   readonly name: string;
   readonly start: string;
-  /** The hash of what the server declares. Undefined if its configuration says nothing about users. */
+  /** The hash of what the server declares. Undefined if its config files say nothing about users. */
   readonly digest?: string | undefined;
 }
 
@@ -23,16 +23,16 @@ export interface Declarations {
   readonly present: readonly Declaration[];
   /** The number of servers in the list. */
   readonly listed: number;
-  /** Whether a server of an earlier version is here, which declares nothing. */
+  /** Whether a server of an earlier version is connected. Such servers send no declaration. */
   readonly hasEarlier?: boolean;
 }
 
 export interface KnownDeclarer extends Declarer {
-  /** Whether this start has seen a runtime change that a configuration would undo. */
+  /** Whether a runtime change, such as ACL SETUSER, has overridden the config files since this server started. */
   readonly isOverridden: boolean;
   /**
-   * Whether a forced quorum has given the server up. It still counts until another server's configuration changes, so
-   * that forcing a quorum changes no user.
+   * Whether a forced quorum has abandoned the server. Its declaration still counts until another server's config files
+   * change, so that forcing a quorum changes no user.
    */
   readonly isGone?: boolean;
 }
@@ -45,9 +45,9 @@ interface Configured {
 export interface Declarers {
   /** The known servers, the most recently seen first. */
   readonly servers: readonly KnownDeclarer[];
-  /** One configuration for each distinct digest in `servers`. */
+  /** The declared users for each distinct digest in `servers`. */
   readonly configurations: readonly Configured[];
-  /** The users that have come from lines of a configuration. */
+  /** The names of the users that were defined by lines in a config file. */
   readonly named: readonly string[];
   /** Passwords that were replaced while a server that still has them was away. */
   readonly retired: readonly string[];
@@ -56,7 +56,7 @@ export interface Declarers {
    * out.
    */
   readonly outvoted?: readonly string[];
-  /** The digests of the configurations at the time of the last runtime change. */
+  /** The digests of the declarations at the time of the last runtime change. */
   readonly overridden: readonly string[];
 }
 
@@ -71,7 +71,7 @@ export const NO_DECLARERS: Declarers = {
 export const knownStartOf = ({ servers }: Declarers, { store, start }: Declarer): KnownDeclarer | undefined =>
   servers.find((known) => known.store === store && known.start === start);
 
-/** A server that is away stays, until others have taken all places in the list. */
+/** Updates the record with the connected servers. Absent servers are kept, up to the configured number of servers. */
 export function withPresent(before: Declarers, { present, listed }: Declarations): Declarers {
   const here = present.map((one): KnownDeclarer => {
     const { store, name, start, digest } = one;
@@ -101,7 +101,9 @@ export function withAbsentGone(before: Declarers, { present }: Declarations): De
   return { ...before, servers: before.servers.map((one) => (isHere(one) ? one : { ...one, isGone: true })) };
 }
 
-/** Returns undefined if all configurations agree, and no runtime change overrides them. */
+/**
+ * The users' part of the status. Undefined if all servers declare the same users, and no runtime change overrides them.
+ */
 export function usersStatusOf({ servers }: Declarers = NO_DECLARERS): UsersStatus | undefined {
   const groups = new Map<string | undefined, readonly string[]>();
   for (const { digest, name } of servers) groups.set(digest, [...(groups.get(digest) ?? []), name]);

@@ -1,4 +1,4 @@
-/** The cluster's libraries of functions: how an order changes them (L9). */
+/** Applies changes to the cluster's function libraries (L9). */
 import { versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import { Failure } from '../../common/reply.ts';
 import { changedLibraries, type LibrariesChange, libraryNameIn } from '../../redis/scripting/libraries.ts';

@@ -1,4 +1,4 @@
-/** The stage of loading the files of a Redis: how a machine's order changes it. */
+/** Tracks the stage of loading a Redis dump into the cluster, which the servers advance by admin commands. */
 import { type DumpLoad, loadAfter } from '../../common/dump-load.ts';
 import type { Registration } from '../../common/message/control.ts';
 import { isFounded } from '../../common/view.ts';
@@ -7,8 +7,8 @@ import type { State } from '../state.ts';
 import { publish, sharedOf } from './shared-record.ts';
 
 /**
- * Claims a cluster that is still to be founded for a slave that expects a dump. The machine's own claim comes only after the founding,
- * when a client of a machine without files may have written already.
+ * Reserves a new cluster for loading a dump, as soon as a slave that expects to load one registers. That machine's own
+ * request would arrive only after the cluster is founded, when clients of other machines may already have written.
  */
 export function claimForDump(state: State, { slave, expectsDump }: Registration): void {
   if (expectsDump !== true || isFounded(state.view) || state.users.dump !== undefined) return;

@@ -1,9 +1,9 @@
 /**
  * How the options `--maxmemory` and `--maxmemory-policy` relate to `CONFIG SET`: for each of the two, the later change wins.
  *
- * A server restarts whenever its machine does, which must not undo what an operator has set. So it asks only for the options that
- * were edited, and does so at its start (M8): a standby gives the leader an order, and a server that finds no leader puts them
- * into the journal with which it begins to lead. The journal keeps what was asked for, so an edit of all files counts once.
+ * A mere restart must not undo an operator's `CONFIG SET`. So a starting server applies only the options that were
+ * edited since its last run (M8): a standby sends them to the leader, and a server that becomes the leader journals
+ * them itself. The journal remembers these edits, so the same edit in every server's config file is applied only once.
  */
 import { featureVersionOf, supports, versionHas } from '../../common/feature-version.ts';
 import {
@@ -51,7 +51,10 @@ export const editLeft = (
   inForce: Maxmemory,
 ): MaxmemoryEdit | undefined => partOf(edit, (name) => first[name] === inForce[name]);
 
-/** Whether a server has asked for the same value, and the file that was edited has not been rewritten since. */
+/**
+ * Whether this edit was already applied: some server has requested the same value since this file's last CONFIG
+ * REWRITE.
+ */
 const hasCounted = (name: keyof Maxmemory, edit: MaxmemoryEdit, asked: AskedMaxmemory): boolean =>
   edit[name] === asked[name] && (asked.askedAt?.[name] ?? 0) > (edit.writtenAt ?? -1);
 

@@ -1,8 +1,9 @@
 /**
- * The users that the configurations of several servers make together (S4).
+ * Merges the users that the config files of several servers declare (S4).
  *
- * A user exists if all have it, with the rights that all give it. Its passwords are those that all name. If there is no such
- * password, it is being replaced machine by machine, and both the old and the new one are valid.
+ * A user exists if every server declares it, and has only the rights and passwords that every server gives it. If the
+ * servers have no password in common, a rotation is assumed to be under way, and both the old and the new password are
+ * valid.
  */
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { changedUsers } from '../../redis/users/change.ts';
@@ -15,10 +16,10 @@ import { linesOf, openUsers, type Users, usersFrom } from '../../redis/users/use
 
 type Login = Pick<Rules, 'isOpen' | 'passwords'>;
 
-/** The users that each configuration would produce. */
+/** The users that each server's config files would produce. */
 export interface ConfiguredUsers {
   readonly each: readonly Users[];
-  /** Passwords that no longer count, although a configuration still has them, in the format of `passwordsIn`. */
+  /** Passwords that no longer count, although a config file still has them, in the format of `passwordsIn`. */
   readonly retired: ReadonlySet<string>;
 }
 
@@ -26,7 +27,8 @@ export interface ConfiguredUsers {
 const parsed = new WeakMap<DeclaredUsers, Users>();
 
 /**
- * The users that one configuration produces. Those in `named` came from a configuration, and go when their lines do.
+ * The users that one server's config files produce. `named`: users that came from config files earlier, and are deleted
+ * when their lines are removed.
  */
 export function usersBy(
   declared: DeclaredUsers | undefined,
@@ -46,7 +48,7 @@ export function usersBy(
 }
 
 /**
- * The users when no configuration names any. `default` stays as it is; if it cannot run ACL SETUSER, all users stay.
+ * The users when no config file declares any. `default` stays as it is; if it cannot run ACL SETUSER, all users stay.
  */
 function withoutLines(inForce: Users, left: Users): Users {
   const user = inForce.get(DEFAULT_USER);
@@ -63,11 +65,14 @@ export const merged = (wanted: ConfiguredUsers): Users =>
 interface Edit {
   readonly before: ConfiguredUsers;
   readonly after: ConfiguredUsers;
-  /** The configurations in `after` that are new. */
+  /** The entries of `after` that come from changed config files. */
   readonly changed: readonly Users[];
 }
 
-/** The users in force, less what the changed configurations lack. They gain and lose the passwords that the merged ones do. */
+/**
+ * Restricts the users in force to the users and rights that the changed config files also have. Passwords are added and
+ * removed according to the difference between `before` and `after`.
+ */
 export function restricted(inForce: Users, { before, after, changed }: Edit): Users {
   return shared([inForce, ...changed], (name) => {
     const old = inForce.get(name);
@@ -100,7 +105,7 @@ function sharedUser(first: User, others: readonly User[], { isOpen, passwords }:
   return isSame ? user : userWith(user.name, { ...user, isOpen, passwords });
 }
 
-/** A user's merged passwords. `nopass` counts only if all configurations say it. */
+/** A user's merged passwords. `nopass` applies only if every server's config files have it. */
 function loginBy({ each, retired }: ConfiguredUsers, name: string): Login {
   const lists = each.flatMap((users) => {
     const user = users.get(name);

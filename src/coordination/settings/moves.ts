@@ -1,4 +1,4 @@
-/** The stage of a move into or out of the cluster: how an order changes it (T1). */
+/** Applies the admin commands that advance a move (a data migration into or out of the cluster) (T1). */
 import { versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import { moveAfter, type MoveChange } from '../../common/move.ts';
 import type { State } from '../state.ts';
@@ -13,9 +13,9 @@ export function withMove({ view }: State, shared: Shared, change: MoveChange): S
 }
 
 /**
- * Whether a move is in its first stage, which dead members must confirm, too, if members elect their owner. A member
- * that is only cut off from this server could be elected without knowing of the move. It would take writes, and let
- * keys expire (T1).
+ * Whether a move is in its first stage. With `raft`, members that were declared dead must confirm that stage, too: a
+ * member that is merely cut off from this server could be elected unaware of the move, and would then accept writes and
+ * expire keys (T1).
  */
 export const isFirstStage = ({ move }: Shared): boolean =>
   move?.stage === 'checking' || move?.stage === 'out';

@@ -1,5 +1,6 @@
 /**
- * An order changes a setting that all servers share, and is answered when the change is in force everywhere (S1, L9).
+ * Runs admin commands that change a cluster-wide setting. Each is answered when its change is in force everywhere (S1,
+ * L9).
  *
  *     order ─► the change is durable ─► sent to the gateway here, and to all slaves ─► all have heard ─► answered
  *                                                                                      └─► 2 s ─► it names the others
@@ -43,7 +44,7 @@ export function orderSetting(state: State, request: number, order: SharedOrder):
   });
 }
 
-/** The shared settings after the order, or why it is refused. Undefined if the change is in force already. */
+/** The shared settings after the command, or why it is refused. Undefined if the change is in force already. */
 function changedBy(state: State, order: SharedOrder): Shared | string | undefined {
   const shared = sharedOf(state);
   switch (order.kind) {
@@ -86,7 +87,7 @@ export function onUsersHeard(state: State, slave: SlaveId, version: number): voi
   answerThose(state);
 }
 
-/** Answers the orders that are in force everywhere, or whose time is over. To be called on each tick, too. */
+/** Answers the admin commands that all slaves have confirmed, or that have timed out. Also call this on each tick. */
 export function answerThose(state: State): void {
   for (const [request, { kind, unheard, until, needsDeadMembers }] of state.users.orders) {
     const silent = [...unheard].filter((id) => mustConfirm(state, id, needsDeadMembers));

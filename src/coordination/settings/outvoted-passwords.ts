@@ -1,20 +1,25 @@
 /**
- * A machine that has missed CONFIG REWRITE writes the users that are in force at its return. Its file may then have a later password
- * than the others, which must not pass for a rotation (S4).
+ * Finds passwords to ignore because only a minority of servers has saved them. A server that missed a CONFIG REWRITE
+ * writes the users that are in force when it returns. Its config file may then have a newer password than the other
+ * files, which must not be mistaken for a password rotation (S4).
  *
- * Invariant: a password is outvoted only while most servers name another valid one for its user, so nobody is locked out.
+ * Invariant: a password is outvoted only while most servers declare another valid password for its user, so nobody is
+ * locked out.
  */
 import { openUsers } from '../../redis/users/users.ts';
 import type { Declarations, Declarers } from './declarers.ts';
 import { passwordsIn, usersBy } from './merged-users.ts';
 
-/** Returns the passwords of the configuration with this digest, as `passwordsIn` names them. */
+/** Returns the passwords in the declaration with this digest, in the format of `passwordsIn`. */
 export function passwordsOf({ configurations }: Declarers, digest: string | undefined): ReadonlySet<string> {
   const declared = configurations.find((one) => one.digest === digest)?.declared;
   return new Set(declared && passwordsIn(usersBy(declared, openUsers, [])));
 }
 
-/** A password that an operator's edit adds to any configuration counts at once. */
+/**
+ * The outvoted passwords after new declarations. A password that an operator has added to a config file is never
+ * outvoted.
+ */
 export function outvotedAfter(
   before: Declarers,
   after: Declarers,

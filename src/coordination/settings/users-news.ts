@@ -1,4 +1,4 @@
-/** What the log says when the servers' configurations have been applied. It names users, and never a password. */
+/** The log messages about user changes that come from the servers' config files. They never contain a password. */
 import { differingPhrase } from '../../status/text/users-text.ts';
 import { isOpen, type Users } from '../../redis/users/users.ts';
 import type { Declared } from './declared-users.ts';

@@ -1,4 +1,4 @@
-/** The cluster's users: how an order, or the servers' configurations, change them (S1, S4). */
+/** Applies changes to the cluster's users, from ACL commands or from the servers' config files (S1, S4). */
 import { changedUsers, type UsersChange } from '../../redis/users/change.ts';
 import { Mistake } from '../../redis/users/rules.ts';
 import type { Users } from '../../redis/users/users.ts';
@@ -43,7 +43,7 @@ const namesDatabases = (users: Users, change: UsersChange): boolean =>
   change.kind === 'set' &&
   users.get(change.name)?.grants.some(({ databases }) => databases !== undefined) === true;
 
-/** Notes a client's change in the record of the configurations. ACL LOAD ends all earlier runtime changes. */
+/** Records in `declarers` that a client's change overrides the config files. ACL LOAD ends all earlier overrides. */
 export function withDeclarers({ users }: State, changed: Shared, { kind }: UsersChange): Shared {
   if (kind === 'replace' && users.declarers !== undefined) {
     const { all, declarers } = loaded(users.all, users.declarers);

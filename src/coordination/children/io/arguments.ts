@@ -47,8 +47,8 @@ export function childArguments({
     sentinelName.join(','),
     '--sockets',
     sockets,
-    // The system chooses the port, and clients learn it from the cluster. A fixed one often collides with a second
-    // cluster on this machine, whose ports are 1000 higher.
+    // Let the system choose the port; clients learn it from the cluster. A fixed port often collides with a second
+    // cluster on this host, whose ports are 1000 higher.
     '--read-port',
     '0',
     // The slaves all stop together with this server, so there is none left to hand over to.
@@ -60,7 +60,7 @@ export function childArguments({
 const fileArguments = (option: string, file: string | undefined): readonly string[] =>
   file === undefined ? [] : [option, resolve(file)];
 
-/** Others cannot connect to "every address", so they are given this machine's first address that is not loopback. */
+/** A wildcard address cannot be dialled, so slaves bound to it advertise this host's first non-loopback address. */
 function advertiseArguments(host: string): readonly string[] {
   if (!isAnyHost(host) || process.env['PIAZZA_ADVERTISE'] !== undefined) return [];
   const outward = Object.values(networkInterfaces())

@@ -44,11 +44,11 @@ export interface SuperviseOptions {
   readonly log: Log;
   /** Called whenever a slave is ready, also after a restart. */
   readonly onStarted: (id: string, pid: number, port: number) => void;
-  /** Asked when a slave has exited. False if it has left the cluster (drained). Default: true. */
+  /** Whether a slave that has exited should be restarted: false if it was drained from the cluster. Default: true. */
   readonly isWanted?: (id: string) => boolean;
   /** Where the slaves' log lines go, with the slave's name. Default: standard error. */
   readonly writeLine?: (line: string) => void;
-  /** The slave's program. Default: the one that was built with this one. */
+  /** The path of the slave's entry point. Default: the slave of the same build. */
   readonly slaveMain?: string;
   /** How long a slave may take to stop. Default: 5 s. */
   readonly stopTimeoutMs?: number;

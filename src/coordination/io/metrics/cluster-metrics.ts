@@ -26,7 +26,7 @@ function machinesOf(status: Status): readonly Series[] {
   ];
 }
 
-/** Nothing is known of a slave that has not reported its `commands` yet. */
+/** A slave's UNCERTAIN replies by cause. Zeros are exported only after its first report, which sets `commands`. */
 function uncertainOf({ id: slave, commands, uncertain = [] }: SlaveStatus): readonly Series[] {
   const expected = commands === undefined ? [] : Object.keys(uncertainCauses);
   const counts = uncertain.map(({ cause, count }) => [cause, count] as const);

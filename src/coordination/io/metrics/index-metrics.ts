@@ -1,9 +1,12 @@
-/** The metrics of search indexes, which the leader exports for each slave. Only the totals include indexes that are not listed. */
+/**
+ * The metrics of search indexes, which the leader exports for each slave. Indexes that a slave's report does not list
+ * by name appear only in the totals.
+ */
 import { INDEX_STATES } from '../../../common/index-report.ts';
 import type { SlaveStatus, Status } from '../../../common/message/admin.ts';
 import type { Metric, Series, Table } from './registry.ts';
 
-/** Nothing is known of a slave that has not reported its `commands` yet. */
+/** The slaves that have sent their first report, which sets `commands`. */
 const reporting = ({ slaves }: Status): readonly SlaveStatus[] =>
   slaves.filter(({ commands }) => commands !== undefined);
 

@@ -1,8 +1,8 @@
 /**
  * Metrics for Prometheus, from a table. Each value is read when somebody scrapes them, all from one sample.
  *
- * So code that runs often only counts in a plain number. What is not known is left out. prom-client would show it as 0, and
- * cannot show a histogram that another process has counted, so it only adds the metrics of Node.js.
+ * So hot paths only increment plain numbers. Unknown values are omitted. prom-client is used only for the Node.js
+ * metrics, since it would export unknown values as 0, and cannot export a histogram from another process.
  */
 import { createRequire } from 'node:module';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -45,7 +45,7 @@ export interface Metrics {
 export function createMetrics(collect: () => Promise<string>): Metrics {
   let firstLook: Promise<PromClient.Registry> | undefined;
   let rendering: Promise<string> | undefined;
-  // The package may be unreadable for the moment, as while it is installed anew. The next scrape tries again.
+  // prom-client may fail to load, as during a reinstall. The next scrape tries again.
   const missing = (error: unknown): string => {
     firstLook = undefined;
     return `# The metrics of Node.js are missing: ${escaped(messageOf(error))}\n`;
@@ -61,7 +61,10 @@ export function createMetrics(collect: () => Promise<string>): Metrics {
   };
 }
 
-/** The library takes long to load, and watching the event loop wakes the process 100 times a second. So both wait until somebody asks. */
+/**
+ * Starts the Node.js metrics. This is deferred until the first scrape, since prom-client is slow to load, and
+ * monitoring the event loop wakes the process 100 times a second.
+ */
 async function watchProcess(): Promise<PromClient.Registry> {
   const { collectDefaultMetrics, Registry } = createRequire(import.meta.url)(
     'prom-client',

@@ -3,7 +3,8 @@
  *
  * Invariant: a series is current or absent. A standby, a leader that is cut off and one that was replaced say nothing of the cluster.
  *
- * Events are counted from the machine's effects. An order that is sent again after a reconnection is counted once.
+ * Events are counted from the state machine's effects. A fence or grow that is resent after a reconnection is counted
+ * once.
  */
 import { uncertainCauses } from '../../../common/fault.ts';
 import type { Finding } from '../../../status/diagnosis/finding.ts';

@@ -1,5 +1,6 @@
 /**
- * What `/console` does (`console.ts`), for programs: the commands are a pipeline, and the replies are whole and plain JSON.
+ * An HTTP endpoint at which programs run commands. Unlike at `/console` (`console.ts`), the commands form a pipeline,
+ * and the replies are untruncated, plain JSON.
  *
  *     POST /commands   [["GET", "user:42"], ["PTTL", "user:42"]]   ──►   ["Ada", -1]
  *

@@ -1,4 +1,4 @@
-/** Which commands the HTTP port does not send on. What its visitor may do is decided by the server that gets them. */
+/** Which commands the HTTP port refuses to forward. The user's ACL is checked by the server that runs the commands. */
 import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { checkCommand } from '../../../redis/commands/check.ts';
@@ -11,8 +11,8 @@ export interface Rules {
   /** Whether commands may change anything. */
   readonly mayWrite: boolean;
   /**
-   * If set, the commands are a pipeline: one may prepare the connection for the next, or block for less than this time.
-   * The dashboard leaves it unset, since its user expects each command to stand alone.
+   * If set, the commands form a pipeline: a command may change the connection's state for later commands, or block for
+   * less than this time. The dashboard leaves it unset, since its user expects each command to stand alone.
    */
   readonly pipelineMs?: number | undefined;
 }
@@ -64,7 +64,7 @@ const ASKING = [
 
 export const READ_ONLY = 'READONLY this page may not change anything: see --http-writes';
 
-/** Why none of the commands is sent, as an error of Redis; undefined if all are. */
+/** The Redis error with which the whole batch is refused; undefined if every command is allowed. */
 export function refusalOf(commands: readonly Args[], rules: Rules): string | undefined {
   let isQueued = false;
   for (const args of commands) {

@@ -44,7 +44,10 @@ export interface ConsoleOptions {
   readonly servers: () => readonly Dialled[];
 }
 
-/** A POST, because a standby passes every GET on to the leader, and must name the servers that it would dial itself. */
+/**
+ * Lists the servers that this server can send commands to. It is a POST, because a standby proxies every GET to the
+ * leader.
+ */
 export const serversRoute =
   ({ servers }: ConsoleOptions): Route =>
   (_, response) => {

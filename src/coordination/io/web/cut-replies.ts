@@ -1,8 +1,8 @@
 /**
  * Turns replies of RESP2 into answers for the dashboard, and cuts long strings and long lists.
  *
- * It does not use the decoder of clients, which reads a whole reply: for a million elements that would keep the leader from
- * its heartbeats. This stops at the first element that is not shown.
+ * Parsing stops at the first element that is not shown. The usual decoder reads a whole reply, and for a million
+ * elements that would delay the leader's handling of heartbeats.
  */
 import { createHash } from 'node:crypto';
 

@@ -22,11 +22,11 @@ export interface DashboardOptions extends ConsoleOptions {
   readonly live: Live;
   /** The address of this server for clients. */
   readonly ownAddress: () => string | undefined;
-  /** What other programs than browsers get at `/`. */
+  /** The text that clients other than browsers get at `/`. */
   readonly text: (request: IncomingMessage) => string;
 }
 
-/** Where `npm run build` puts the files, as seen from this one when it is built. */
+/** The dashboard's built files, relative to this module's built location. */
 const FOLDER = new URL('../../../dashboard/', import.meta.url);
 
 const JSON_ONLY = 'application/json';

@@ -1,6 +1,6 @@
 /**
- * Runs the commands of one HTTP request on a connection of their own, as the user who has sent the request. The
- * connection is encrypted with the cluster's secret, which gives it a server's authority, so it first gives that up.
+ * Runs the commands of one HTTP request on a dedicated connection, as the user who sent the request. A connection that
+ * is encrypted with the cluster's secret has a server's privileges, so `PIAZZA VISITOR` drops them first.
  */
 import type { IncomingMessage } from 'node:http';
 
@@ -38,7 +38,7 @@ export function exchange(
   request: IncomingMessage,
   { at, secret, commands, database = 0 }: Exchange,
 ): Promise<readonly Buffer[] | string> {
-  // The greeting names the visitor's address, so that events show who has given an order.
+  // The greeting has the visitor's address, so that events show who sent an admin command.
   const greeting = ['PIAZZA', 'VISITOR', request.socket.remoteAddress ?? ''];
   const opening = database === 0 ? [greeting] : [greeting, ['SELECT', `${database}`]];
   const options = { ...at, keepAliveMs: 0, tls: secret?.dialling, login: loginOf(request) };

@@ -1,8 +1,8 @@
 /**
  * Turns replies into the JSON list of `/commands`, a part at a time.
  *
- * The decoder of clients reads a whole reply: for a million elements that would keep the leader from its heartbeats. Here it only
- * gets single lines.
+ * The usual RESP decoder is used only for single lines. It reads a whole reply at once, and for a million elements that
+ * would delay the leader's handling of heartbeats.
  */
 import { Double, Failure, type Reply, Simple } from '../../../common/reply.ts';
 import { decodeReply } from '../../../redis/protocol/decoder.ts';

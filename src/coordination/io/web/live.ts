@@ -26,11 +26,11 @@ const LOOK_MS = 100;
 /** The traffic is shown every second. */
 const LOOKS_PER_TRAFFIC = 10;
 
-/** The status of a large cluster is long, and is looked at less often. */
+/** The interval between status samples grows by this much per slave, since a large cluster's status is long. */
 const STATUS_MS_PER_SLAVE = 50;
 
 const STREAMS_MAX = 32;
-/** A page that is this far behind is cut off. It connects again, and gets a new picture. */
+/** A browser with this much unsent data is disconnected. It reconnects, and gets a new snapshot. */
 const BEHIND_BYTES_MAX = 1024 * 1024;
 
 const compress = promisify(gzip);
@@ -42,14 +42,14 @@ export interface Watched {
   readonly peerPort: number;
   /** Counts the time of commands through the gateway. Undefined if no client connects to it. */
   readonly latencies: (() => Latencies) | undefined;
-  /** Who leads and keeps the journal, in words. */
+  /** A description of the metadata log's leader and voters. */
   journal(): string;
   status(): Status;
   conditionOf(status: Status): Condition;
   mayReadEvents(request: IncomingMessage): boolean;
 }
 
-/** What the last look at the status has shown. */
+/** The last sample of the status. */
 interface Seen {
   readonly atMs: number;
   readonly isLed: boolean;
@@ -98,7 +98,7 @@ export class Live {
     if (this.#streams.size >= STREAMS_MAX) return sendText(response, 503, 'too many pages are open');
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
     response.on('close', () => this.#streams.delete(response));
-    // What has changed until now is in the picture.
+    // Flush pending changes to the other streams first, since the new stream's snapshot already includes them.
     this.#look();
     const edition = this.#editionFor(request);
     this.#streams.set(response, edition);

@@ -1,5 +1,5 @@
 /**
- * Tells requests of other web pages from all others.
+ * Detects cross-site requests and DNS rebinding.
  *
  * Whoever runs Piazza also visits other pages with the same browser, and any of them can send requests to
  * `localhost:7080`. Two things give them away. If a foreign page makes its own name point to this machine (DNS

@@ -156,7 +156,7 @@ function proxyOf({ leader, ask, encryption }: Sources): Route | undefined {
   return proxyTo({
     address: { host: first.host, port: first.httpPort },
     isSecure: encryption?.certify !== undefined,
-    // A question over a link that has ended would wait for ever.
+    // A request over a closed link would never be answered.
     ask: (words) => (leader()?.server === first.server ? ask(first, words) : Promise.resolve(GONE)),
   });
 }

@@ -49,7 +49,7 @@ export interface HttpOptions {
   readonly names: readonly string[];
   /** Why this visitor gets no answer; undefined if it may have one. Probes and metrics are for everybody. */
   readonly refusalOf?: (request: IncomingMessage) => Refused | undefined;
-  /** What answers in place of these pages, while another coordination server leads. */
+  /** The route that proxies page requests to the leader, while this server is a standby. */
   readonly proxy?: () => Route | undefined;
   /** The routes for GET and HEAD, by path. */
   readonly pages: ReadonlyMap<string, Route>;
@@ -120,7 +120,7 @@ const isReading = (method: string | undefined): boolean => method === 'GET' || m
 
 const pathOf = ({ url = '/' }: IncomingMessage): string => url.split('?', 1)[0] ?? '/';
 
-/** Answers with one of these pages, whoever asks. */
+/** A route that serves `pages` without any access checks. */
 export const routeAmong =
   (pages: HttpOptions['pages']): Route =>
   (request, response) =>

@@ -1,6 +1,6 @@
 /**
- * One HTTP request at a time on each connection, and connections take turns. Node parses all that has arrived at once, and hands
- * over all requests in it, but this thread also decides failovers.
+ * Handles one HTTP request at a time per connection, and lets connections take turns. By itself, Node would parse and
+ * dispatch all received requests at once, blocking the thread that also decides failovers.
  */
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
@@ -31,7 +31,7 @@ export class Turns {
     });
   }
 
-  /** Calls `answer` when the earlier responses on this connection have ended, unless the connection has. */
+  /** Calls `answer` when the earlier responses on this connection have ended, unless the connection has closed. */
   take(socket: Socket, response: ServerResponse, answer: () => void): void {
     const queue = this.#queues.get(socket) ?? [];
     if (socket.destroyed || queue.length >= PIPELINED_MAX) return void socket.destroy();

@@ -1,4 +1,4 @@
-/** What this server's configuration says about users, and those of the servers that are connected to it (S4). */
+/** Collects the users declared in the config files of this server and of the connected servers (S4). */
 import { createHash } from 'node:crypto';
 
 import type { DeclaredUsers, FromServer } from '../../../common/message/servers.ts';

@@ -67,7 +67,9 @@ interface Files extends Partial<
   readonly hasAllChannels?: boolean;
 }
 
-/** What the configuration says about users now. Throws an Error whose message is meant for the operator. */
+/**
+ * The users that this server's config files and options declare now. Throws an Error with a message for the operator.
+ */
 export function declaredUsersOf(files: Files): DeclaredUsers | undefined {
   const { password, passwordFile, usersFile, usersChange } = files;
   if (usersFile !== undefined) return changeOf(usersFile, files);
@@ -160,7 +162,7 @@ export class UsersFiles {
     return order(users, by);
   }
 
-  /** The hash of what the configuration says about users now. Empty if it says nothing. */
+  /** The hash of the users that this server's config files declare now. Empty if they declare no users. */
   get digest(): string {
     const hasFile = this.#files.usersFile !== undefined;
     const users = hasFile ? this.#usersFileNow() : this.#deps.declarer.declared;
