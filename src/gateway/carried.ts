@@ -22,7 +22,7 @@ export interface Carried extends PassingOn {
   readonly command: Queued;
 }
 
-/** `PIAZZA TRACE command …`, without the first two words. */
+/** Parses the arguments that follow `PIAZZA TRACE`: `command …`. */
 export function tracedCommandIn(args: readonly Buffer[], clock: Clock): Carried | Failure {
   const spec = tracedSpecOf(args);
   if (spec instanceof Failure) return spec;
@@ -31,7 +31,7 @@ export function tracedCommandIn(args: readonly Buffer[], clock: Clock): Carried 
   return { command: { spec, args }, split: crossSlot, wrap: (ticket) => completed(finish, ticket) };
 }
 
-/** `PIAZZA ONCE writer number until command …`, without the first two words. */
+/** Parses the arguments that follow `PIAZZA ONCE`: `writer number until command …`. */
 export function numberedCommandIn(args: readonly Buffer[]): Carried | Failure {
   const write = numberedWriteIn(args);
   if (write instanceof Failure) return write;

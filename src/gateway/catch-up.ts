@@ -1,8 +1,8 @@
 /**
- * Waits until the gateway has heard all that slaves have reported so far. Reports come on another link than replies
- * (`change-feed.ts`), and the answer to a PING on that link comes behind them.
+ * Waits until the gateway has received all reports of changed keys that slaves have sent so far. Reports use a separate
+ * link from replies (`change-feed.ts`), so a PING on that link serves as a barrier.
  *
- * Invariant: at most one PING is open at a slave. Whoever comes meanwhile waits for the next one.
+ * Invariant: at most one PING per slave is in flight. Callers that arrive meanwhile wait for the next PING.
  */
 import type { SlaveId } from '../common/ids.ts';
 
@@ -30,7 +30,10 @@ export class CatchUp {
     this.#links = links;
   }
 
-  /** Returns true, and does not call `then`, if there is nobody to wait for. The slaves must be connected. */
+  /**
+   * Calls `then` once the reports of these connected slaves have arrived. Returns true instead if there is nothing to
+   * wait for.
+   */
   with(slaves: readonly SlaveId[], then: () => void): boolean {
     const asked = slaves.filter((slave) => this.#rounds.get(slave)?.isLate !== true);
     let left = asked.length;

@@ -18,7 +18,7 @@ import { CatchUp } from './catch-up.ts';
 import type { ChangeRelay } from './commands/gateway-host.ts';
 import { Listening } from './listening.ts';
 
-/** How long a client that asks for all changes waits for slaves that do not agree to report them. */
+/** How long a client that needs all changes waits for the slaves to confirm that they report them. */
 const AGREEING_MS_MAX = 1_000;
 
 /** The allowance for unused subscriptions. They outlast their clients, who usually block on the same keys again. */

@@ -1,9 +1,9 @@
 /**
  * The dial list: the slaves to which the gateway should be connected, and their addresses.
  *
- * A restarted slave counts as another place, even at the same address: the new process does not have the commands that
- * were in flight to the old one. A dead slave is not on the list, so its link is closed. Then the commands in flight
- * get an answer instead of waiting for a machine without power.
+ * A restarted slave needs a new connection, even at the same address: the new process does not have the commands that
+ * were in flight to the old process. A dead slave is not on the list, so its link is closed, and the commands in flight
+ * do not wait for a host that has lost power.
  */
 import type { SlaveId } from '../common/ids.ts';
 import type { View } from '../common/view.ts';

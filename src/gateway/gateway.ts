@@ -122,9 +122,9 @@ export type Input =
       readonly slackMs?: number | undefined;
       readonly busyAt?: Instant | undefined;
     }
-  /** Commands that have never been sent get the answer that they would get at the end of their time. */
+  /** Fails the commands that have never been sent, as if they had timed out. */
   | { readonly kind: 'withdraw' }
-  /** The gateway is closing. Every unanswered command gets the answer that it would get at the end of its time. */
+  /** The gateway is closing. Every unanswered command fails as if it had timed out. */
   | { readonly kind: 'stop'; readonly now: Instant };
 
 export function init(config: Config): State {
@@ -259,7 +259,7 @@ function admitSplit(state: State, command: Routed & { kind: 'split' }, arrival: 
   const whole = newForward({ request, client, write, deadline, bytes: EMPTY }, undefined, undefined);
   const lost = lostAmong(state, form, parts);
   if (lost !== undefined) {
-    // Nothing has been sent yet, so the refusal is definite. It would not be once a part had been done.
+    // Fail before sending any part, while the error still guarantees that nothing was done.
     finish(state, whole, lostPartition(lost));
     return;
   }

@@ -6,9 +6,9 @@ import { REAL_NAMES } from '../redis/commands/command-names.ts';
 
 /** A gateway's identity, by which slaves recognize the writes that they have already done (protocol, E1). */
 export interface GatewayName {
-  /** The id of the gateway's directory, in hex digits. */
+  /** The store id of the gateway's data directory, in hex digits. */
   readonly id: string;
-  /** The number of this start. For one id it never repeats, and always rises. */
+  /** The number of this run of the gateway. For one id it never repeats, and always rises. */
   readonly start: number;
 }
 

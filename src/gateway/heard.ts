@@ -28,7 +28,9 @@ const K = 0x4b;
  */
 const isOk = (raw: Buffer): boolean => raw.length === 5 && raw[0] === PLUS && raw[1] === O && raw[2] === K;
 
-/** A write is answered, and will not be sent again. To be called before anything that came back is sent again. */
+/**
+ * Records that a write is answered, and will not be resent. Call this before resending the lane's `returned` commands.
+ */
 export function noteHeard(state: State, { lane, number }: Forward, raw: Buffer, now: Instant): void {
   if (lane === undefined || number <= 0) return;
   if (lane.returned.length === 0) lane.heard = number;
@@ -51,7 +53,7 @@ export function tellAgain(state: State, lane: Lane, now: Instant): void {
   if (lane.kept > 0 && !lane.lost) tellSoon(state, lane, after(now, TELL_EVERY_MS));
 }
 
-/** The lanes whose partitions are to be told now. */
+/** Removes and returns the lanes whose acknowledgement is due. */
 export function takeUntold(state: State, now: Instant): readonly Lane[] {
   if (state.tellAt === undefined || now < state.tellAt) return [];
   const lanes = [...state.untold];

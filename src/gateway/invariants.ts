@@ -79,7 +79,7 @@ const isByNumber = (queued: readonly Forward[]): boolean => {
   return numbers.every((number, place) => place === 0 || (numbers[place - 1] ?? 0) < number);
 };
 
-/** A client's unanswered commands to a partition are all in one place. */
+/** Checks that each client's unanswered reads of a partition are all at one replica, and are counted correctly. */
 function checkReaders(state: State): void {
   const sent = new Map<Reader, number>();
   for (const link of state.readLinks.values()) {

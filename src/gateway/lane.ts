@@ -14,13 +14,13 @@
  * A slave has a second link for large commands, so that small ones need not wait for them. A lane uses one of the two
  * at a time. If its next command belongs on the other link, the lane is blocked until nothing is in flight.
  *
- * When a link breaks, the fate of the commands in flight is unknown. They are sent again: reads do no harm, and writes
- * have numbers, by which the partition recognizes them (E1). A read that its client sent *before* a write is not
- * repeated, since it could now see that write. Nor is a command that was in flight at two slaves when they were lost:
- * it may be what crashes them (B4).
+ * When a link breaks, the outcome of the commands in flight is unknown. They are resent: reads are harmless, and writes
+ * have sequence numbers, by which the partition detects duplicates (E1). A read that its client sent *before* a write
+ * is not resent, since it could now see that write. Nor is a command that was in flight when two different slaves
+ * failed: it may be what crashes them (B4).
  *
- * The numbers are not sent with the writes. A write's number follows from its place on the link, which both ends count,
- * and from the number that RESUME has named. Only a write that is sent again is announced with its number, by `AGAIN`.
+ * Sequence numbers are implicit. Both ends derive a write's number from its position on the link, and from the number
+ * in RESUME. Only a resent write is preceded by its number, in `AGAIN`.
  *
  * Commands are made elsewhere. Answers and other effects are collected in the state.
  */
@@ -69,7 +69,7 @@ const OWN = { request: -1, client: -1, write: false };
 /** Whether a command may have been done, although its answer is not known. */
 const isDoubtful = ({ refusal }: Forward): boolean => refusal !== undefined && isUncertain(refusal);
 
-/** Answers a command. If it was the last part of a larger one, that one is answered, too. */
+/** Answers a command. If it is the last pending part of a split command, the whole command is answered, too. */
 export function answer(state: State, forward: Forward, raw: Buffer): void {
   invariant(!forward.answered, 'a command is answered once');
   forward.answered = true;
@@ -110,7 +110,7 @@ export function enter(state: State, lane: Lane, forward: Forward, now: Instant):
   sendOrQueue(state, lane, forward, now);
 }
 
-/** When a command's time is over, including the extra time for busy machines and busy slaves (B2). */
+/** When a command times out, including the extra time for overloaded hosts and busy slaves (B2). */
 export function overdueAt({ slackMs, busyAt, config }: State, { deadline, lane }: Forward): Instant {
   const workedAt = later(busyAt, lane?.drainingAt ?? busyAt);
   return extended(after(deadline, slackMs), after(workedAt, config.requestTimeoutMs));
@@ -142,13 +142,13 @@ function sendOrQueue(state: State, lane: Lane, forward: Forward, now: Instant): 
   tryOpen(state, lane, now);
   if (lane.open) return;
   state.troubled.add(lane);
-  // No tick looks at an idle lane, although its pause may still run.
+  // The lane may have been idle, and so have no timer for the end of its retry pause.
   if (lane.retryAt !== undefined) state.retryAt = earlier(state.retryAt, lane.retryAt);
 }
 
 /**
- * A slave remembers watched keys for the link on which they were watched. So transactions stay on the usual link,
- * however large they are.
+ * Whether a command belongs on the link for large commands. Transactions never do, since a slave ties watched keys to
+ * the link on which they were watched.
  */
 const isLarge = ({ config }: State, { bytes, scripts, isTransaction }: Forward): boolean =>
   scripts.reduce((sum, { text }) => sum + text.length, bytes.length) > config.largeBytes && !isTransaction;
@@ -158,7 +158,8 @@ const isLarge = ({ config }: State, { bytes, scripts, isTransaction }: Forward):
  */
 function queue(state: State, waiting: Deque<Forward>, forward: Forward): void {
   waiting.insert(forward, ({ deadline }) => deadline > forward.deadline);
-  // Watch the command's own deadline again. In flight, only its slave's silence counted, which is noticed later.
+  // A queued command expires at its own deadline. While it was in flight, only the later timeout for a silent slave
+  // applied.
   state.deadlineAt = earlier(state.deadlineAt, forward.deadline);
 }
 
@@ -213,8 +214,8 @@ export function tryOpen(state: State, lane: Lane, now: Instant): void {
 }
 
 /**
- * Sends what belongs on this link. The rest waits until nothing is in flight. Returned commands all came from one link,
- * so they are sent together, and `returned` is empty before more can come back.
+ * Sends queued commands until one needs the slave's other link; the rest then wait until nothing is in flight. The
+ * `returned` commands all came from one link, so they are sent together, before more can return.
  */
 function sendQueued(state: State, lane: Lane, link: Link): void {
   for (const queue of [lane.returned, lane.waiting]) {
@@ -236,7 +237,10 @@ function ownForward(deadline: Instant, bytes: Buffer): Forward {
   return forward;
 }
 
-/** Tells partitions which answers have arrived, when it is time. Those whose owner is away are told later. */
+/**
+ * Sends the acknowledgements (`PIAZZA HEARD`) that are due. They are postponed for partitions whose owner is
+ * unreachable.
+ */
 export function tellHeard(state: State, now: Instant): void {
   for (const lane of takeUntold(state, now)) {
     const link = ownerLink(state, lane);
@@ -305,8 +309,8 @@ function noteShortage(lane: Lane, { number }: Forward, raw: Buffer, now: Instant
 const isOpenFor = ({ number }: Forward, raw: Buffer): boolean => number > 0 && isOpenQuestion(raw);
 
 /**
- * Whether the slave has refused a read, but done a later write, and the read can still be repeated (E8): its client has sent
- * nothing behind it, whose answer would then be older.
+ * Whether a read that a later write has overtaken at the slave can be retried (E8). It can unless the same client has
+ * later commands in flight, whose replies would reflect older data than the retry.
  */
 const isReadAgain = ({ lane, client, write }: Forward, raw: Buffer): boolean =>
   !write &&
@@ -323,7 +327,7 @@ function comeBack(state: State, lane: Lane, forward: Forward, now: Instant): voi
   state.troubled.add(lane);
 }
 
-/** Nothing of a blocked lane is in flight any more. Tries again at once if the owner or the link has changed. */
+/** Called when a blocked lane has nothing in flight any more. Retries at once if the owner or the link has changed. */
 export function onDrained(state: State, lane: Lane, now: Instant): void {
   const sameAsRefused =
     lane.refused && lane.epoch === epochOf(state, lane) && lane.link === ownerLink(state, lane);
@@ -338,8 +342,8 @@ export function onDrained(state: State, lane: Lane, now: Instant): void {
 }
 
 /**
- * Once NOREPLICAS has outlasted a request's time, writes no longer wait for it to end, since reads would wait behind them. Returns
- * whether they were answered.
+ * Fails the queued writes once NOREPLICAS has lasted longer than the request timeout, so that reads do not wait behind
+ * them. Returns whether it did.
  */
 function failWrites(state: State, lane: Lane, now: Instant): boolean {
   const { shortage, returned, waiting, epoch } = lane;

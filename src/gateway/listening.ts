@@ -9,11 +9,11 @@
  */
 import type { SlaveId } from '../common/ids.ts';
 
-/** Slaves send nothing unasked on a connection for reads, until they are asked for changes. */
+/** The greeting opens a read connection, on which a slave pushes nothing until it is asked to report changes. */
 export const CHANGES_GREETING: readonly string[] = ['PIAZZA', 'READER'];
 
 interface ListeningDeps {
-  /** Asks a slave to begin or to stop. */
+  /** Asks a slave to start or stop reporting changes. */
   readonly ask: (slave: SlaveId, isWanted: boolean) => void;
   /** Changes may have been missed. */
   readonly missed: () => void;
@@ -21,7 +21,7 @@ interface ListeningDeps {
 
 export class Listening {
   readonly #deps: ListeningDeps;
-  /** The connected slaves, and whether they have agreed. */
+  /** The connected slaves, and whether each has confirmed that it reports changes. */
   readonly #slaves = new Map<SlaveId, boolean>();
   #stage: 'off' | 'asking' | 'on' = 'off';
   #waiting: (() => void)[] = [];

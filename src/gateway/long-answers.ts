@@ -1,6 +1,6 @@
 /**
- * Long answers at the gateway. The slave that has one announces it, and is asked for its parts on the link for large commands, so
- * that nobody waits behind them (`slave/serving/long-answers.ts`).
+ * Fetches long replies in parts. The slave only announces such a reply, and the gateway requests its parts on the link
+ * for large commands, so that ordinary commands do not wait behind them (`slave/serving/long-answers.ts`).
  */
 import { refusalIn } from '../common/fault.ts';
 import type { SlaveId } from '../common/ids.ts';
@@ -27,7 +27,7 @@ const AGAIN_MAX = 5;
 interface Asking {
   readonly client: number;
   readonly command: Routed;
-  /** Whether the client has sent nothing since. Otherwise a new answer could show what came later. */
+  /** Whether this is still the client's latest command. If not, a retry could see the effects of later commands. */
   readonly isLatest: () => boolean;
   /** Encodes a command whose answer has the form that the client wants. */
   readonly encode: (words: readonly string[]) => Buffer;

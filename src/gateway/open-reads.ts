@@ -6,10 +6,11 @@
  *     a write while reads are open    waits for their answers
  *     a read while writes are open    goes as a transaction, so it is numbered and its answer is kept. It would wait for them anyway
  *
- * A partition keeps only a limited number of answers, and only short ones (E7). So a read stays a plain read if its
- * answer is likely to be long, and a client waits for its own writes while the gateway has many open.
+ * A partition's reply cache holds only a limited number of short replies (E7). So a read whose reply is likely to be
+ * long is not wrapped. And while the gateway has many writes in flight, a client's next write waits for its earlier
+ * writes.
  *
- * Invariant: nothing numbered is forwarded while a read of the same client is open.
+ * Invariant: no write or wrapped read is forwarded while a plain read of the same client is unanswered.
  */
 import { ANSWER_BYTES_MAX, ANSWERS_MIN } from '../common/kept-answers.ts';
 import type { Reply } from '../common/reply.ts';
@@ -21,18 +22,21 @@ import type { Pausable } from '../redis/session/client/client-pause.ts';
 import { after } from './commands/tickets.ts';
 import { refusalOf } from './refusal.ts';
 
-/** The open commands of all clients of a gateway whose answers the partition must keep. */
+/** The number of this gateway's unanswered commands whose replies need room in the partition's reply cache. */
 export interface KeptCount {
   open: number;
 }
 
-/** The limit for `KeptCount`. The last quarter is reserved for clients with no open write, which never wait. */
+/**
+ * The limit for `KeptCount`. The last quarter of the reply cache is left for clients with no write in flight, which
+ * never wait.
+ */
 const KEPT_MAX = (ANSWERS_MIN * 3) / 4;
 
 /** After a long answer, a command needs this many short answers before it is sent as a transaction again. */
 const SHORT_ANSWERS_MIN = 1_000;
 
-/** What one client has forwarded. A read that goes as a transaction counts as a write. */
+/** Tracks one client's unanswered forwarded commands. A read that is wrapped in a transaction counts as a write. */
 export class OpenReads {
   readonly #client: Pausable;
   readonly #kept: KeptCount;

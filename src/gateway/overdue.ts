@@ -69,7 +69,7 @@ function expireInflight(
     after(state.busyAt, requestTimeoutMs),
   );
   if (now < silentAt) return earlier(soonest, silentAt);
-  // If this main loop was late itself, replies may be waiting to be read. They will be before the next search.
+  // This event loop may have been stalled, with replies still unread. So check once more before expiring commands.
   if (!link.isDoubted) {
     link.isDoubted = true;
     return earlier(soonest, after(now, DEADLINE_GRAIN_MS));

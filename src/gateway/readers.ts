@@ -38,7 +38,7 @@ import {
 /** A follower gets half of a command's time to answer. The other half is left for the owner, long enough for a failover. */
 const FOLLOWER_TIME_SHARE = 0.5;
 
-/** How long to wait before a follower that refused or was gone is tried again. A failover mostly takes less. */
+/** How long to wait before retrying a follower that refused or disconnected. Most failovers take less time. */
 const REST_MS = 1_000;
 
 /** Sends a command, or a part of one, to the follower where its client reads, or into its lane. */

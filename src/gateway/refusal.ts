@@ -59,12 +59,12 @@ export const namingCause = (raw: Buffer): Buffer =>
 
 const LOST = unknown('answer-lost');
 
-/** Gives `answer-lost` its exact old text, by which alone clients that number their writes may recognize it. */
+/** Restores the exact old text of `answer-lost`, since clients that number their own writes may match on that text. */
 export const forNumbering = (raw: Buffer): Buffer => (isLost(raw) ? LOST : raw);
 
 /**
- * The refusal that a client gets when its time is over. MOVED would send it away from the gateway, whose purpose is to
- * forward.
+ * The refusal that a client gets when its command times out. MOVED becomes TRYAGAIN, so that the client stays at the
+ * gateway.
  */
 export const refusalForClient = (raw: Buffer): Buffer =>
   refusalOf(raw, true) === 'MOVED' ? failure('TRYAGAIN') : raw;

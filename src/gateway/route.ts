@@ -28,7 +28,7 @@ import { decodeCursor } from './scatter-gather/scan.ts';
 import { type RoutedPart, slotsOfWords, split } from './scatter-gather/split.ts';
 import type { Form } from './state.ts';
 
-/** A client's command, ready for the machine. `request` is its number at the dispatcher. */
+/** A client's command, ready for the state machine. `request` is its number at the dispatcher. */
 export type Routed =
   | {
       readonly kind: 'single';

@@ -1,6 +1,7 @@
 /**
- * Scripts on their way to a slave. Commands only name them, and the link sends each text once (`sent-scripts.ts`). The gateway
- * remembers the texts, so its clients never hear `NOSCRIPT` for a script that was loaded or has run there.
+ * Prepares script commands for slaves. Commands refer to scripts by SHA-1, and each text is sent once per link
+ * (`sent-scripts.ts`). The gateway caches the texts, so its clients never get `NOSCRIPT` for a script that was loaded
+ * or run through it.
  */
 import { addAll } from '../common/util/add-to.ts';
 import { EMPTY } from '../common/util/empty.ts';
@@ -29,7 +30,7 @@ import { OWN_CLIENT, SERVER } from '../redis/users/user.ts';
 const EVALSHA = Buffer.from('EVALSHA');
 const EVALSHA_RO = Buffer.from('EVALSHA_RO');
 
-/** What is known of scripts. */
+/** The gateway's script cache, and how scripts must be sent. */
 export interface Known {
   readonly book: ScriptBook;
   /** Whether commands may reach slaves of the previous version, which need the script's text in each command. */

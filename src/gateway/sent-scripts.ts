@@ -1,13 +1,13 @@
 /**
- * Scripts travel once: their texts go ahead of the first command on a link that names them (protocol, L10).
+ * Sends each script's text once per link, just before the first command that refers to it (protocol, L10).
  *
  *     PIAZZA SCRIPT name text       the slave keeps it for this link
- *     EVALSHA name 1 key …          so it knows this one, and all that follow
- *     PIAZZA SCRIPT                 it forgets all, since they take too much room
+ *     EVALSHA name 1 key …          this and later commands refer to it by SHA-1
+ *     PIAZZA SCRIPT                 the slave drops this link's scripts, when they take too much room
  *
- * Invariant: on each link, a script's text precedes every command that names it, with no order to forget in between. A
- * link keeps its order, and this state ends with the link. So it does not matter which slave is at the other end, or
- * what else it has forgotten.
+ * Invariant: on each link, a script's text precedes every command that refers to it, with no bare `PIAZZA SCRIPT` in
+ * between. Links preserve order, and this state ends with the link. So it does not matter which slave is at the other
+ * end, or what its own script cache holds.
  */
 import type { NamedText } from '../redis/scripting/script-book.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';

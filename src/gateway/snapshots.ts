@@ -30,7 +30,7 @@ export function askOwner(state: State, partition: Partition, question: Question)
   askAside(state, isLost ? undefined : owner?.slave, question, refusal);
 }
 
-/** Asks this slave. `refusal`: the answer if that is impossible. */
+/** Sends a request to `slave` on the link for large commands. `refusal`: the reply if that link is not open. */
 export function askAside(
   state: State,
   slave: SlaveId | undefined,

@@ -33,7 +33,9 @@ export interface Config {
   readonly readFrom: 'owner' | 'any';
   /** With `any`: the slave that answers all reads of what it holds, because the gateway runs in its process. */
   readonly near?: SlaveId | undefined;
-  /** Reads at followers are as strong as at owners. Then a client may go back to a follower after it has written. */
+  /**
+   * Whether follower reads are as consistent as owner reads. If so, a client may return to a follower after a write.
+   */
   readonly areFollowersStrong: boolean;
   /** Larger commands go over links of their own. */
   readonly largeBytes: number;
@@ -48,8 +50,8 @@ export interface Config {
 export const COMMANDS_MAX = 500_000;
 
 /**
- * Replies come in the order of the commands, so a large value delays all that follow it. One of this size takes some
- * milliseconds.
+ * The size above which a command uses the link for large commands. A value of this size takes some milliseconds, and
+ * delays everything behind it on its link.
  */
 export const LARGE_BYTES = 256 * 1_024;
 
@@ -74,8 +76,8 @@ export const slaveOf = (link: LargeLink): SlaveId => link.slice(0, -LARGE.length
 export const READERS_MAX = 500_000;
 
 /**
- * A command under way: a client's, a part of one, or one of our own. When it is answered, it is itself the effect that
- * says so.
+ * A pending command: a client's command, a part of a split command, or the gateway's own. Once it is answered, the same
+ * object serves as the `answer` effect.
  */
 export interface Forward {
   readonly kind: 'answer';
@@ -103,10 +105,7 @@ export interface Forward {
   bytes: Buffer;
   /** The scripts that the command refers to. */
   scripts: readonly NamedText[];
-  /**
-   * What the client gets if the time runs out: the last refusal or, once the command may have been done, that its outcome
-   * is not known (E9).
-   */
+  /** The reply on a timeout: the last refusal, or UNCERTAIN once the command may have taken effect (E9). */
   refusal: Buffer | undefined;
   /** The slave whose link broke while this was in flight. */
   lostAt: SlaveId | undefined;
@@ -128,7 +127,7 @@ export type Form =
   | { readonly kind: 'sum' }
   /** The sum of all owners' key counts. `moves` is the value of `State.moves` when they were asked. */
   | { readonly kind: 'dbsize'; readonly database: number; readonly moves: number }
-  /** The keys of all partitions in this database. */
+  /** The sum of each partition's key count for this database. */
   | { readonly kind: 'counts'; readonly database: number }
   | { readonly kind: 'page'; readonly partition: number; readonly partitions: number };
 
@@ -166,7 +165,7 @@ export interface Lane {
   isLarge: boolean;
   /** Commands in flight on `link`, including tombstones. */
   sent: number;
-  /** Higher than the number of any write so far. */
+  /** The next write sequence number, higher than any used so far. */
   nextNumber: number;
   /** All writes up to this number are answered, as far as that follows from the order of the answers (`heard.ts`). */
   heard: number;
@@ -176,7 +175,7 @@ export interface Lane {
   kept: number;
   /** A new write's number is its position on the link plus this offset. */
   offset: number;
-  /** Commands that were in flight and came back, in order. They are sent before `waiting`. */
+  /** Commands to resend after a refusal or a broken link, in order. They are sent before `waiting`. */
   readonly returned: Deque<Forward>;
   /** Commands that were never sent. */
   readonly waiting: Deque<Forward>;
@@ -205,7 +204,7 @@ export interface Reader {
   link: ReadLink | undefined;
   /** The number of the client's unanswered commands in the lane. */
   atOwner: number;
-  /** The earliest time to go back to a follower. Only used where followers are strong. */
+  /** The earliest time to go back to a follower. Only used with `areFollowersStrong`. */
   backAt: Instant;
   /** Reads sent to the follower that are neither answered nor taken back. */
   sent: number;
@@ -223,7 +222,7 @@ export interface Asked {
 /** Marks a client whose readers are not tracked, and which therefore reads only at the owners. */
 export const AT_OWNERS = 'at the owners';
 
-/** The machine's view of a connection to a slave. */
+/** The state machine's record of a connection to a slave. */
 export interface Link<Sent = Forward, Name = LinkName> {
   readonly slave: Name;
   open: boolean;

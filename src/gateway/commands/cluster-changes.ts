@@ -1,4 +1,7 @@
-/** Changes of users and of libraries of functions, which the process around the gateway brings to every server. */
+/**
+ * Handles commands that change users or function libraries. The gateway's host process distributes them to every
+ * server.
+ */
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { orderErrorOf } from '../../common/message/order-errors.ts';
 import { TextSet } from '../../common/util/text-set.ts';

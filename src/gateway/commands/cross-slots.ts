@@ -1,5 +1,6 @@
 /**
- * Notices clients that are written for one Redis, and meet a ring. Many of them swallow the error, so the operator must be told.
+ * Detects clients that expect a standalone Redis, and get CROSSSLOT errors. Many swallow the error, so the operator
+ * must be told.
  *
  * Each minute, a few clients are reported to the leader, each once. A lost report is made up for in the next minute.
  */

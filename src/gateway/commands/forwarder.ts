@@ -39,7 +39,7 @@ interface ForwarderDeps {
   readonly hearing: Hearing;
   readonly machine: HeldWrites;
   readonly tickets: Numbered<Ticket>;
-  /** By the client's id. */
+  /** Each client's command path (direct or forwarded), by client id. */
   readonly ways: ReadonlyMap<number, Way>;
   readonly longAnswers: LongAnswers;
   view(): View | undefined;
@@ -55,7 +55,7 @@ export class Forwarder {
   /** Once this is set, commands are refused. */
   isStopping = false;
   readonly #deps: ForwarderDeps;
-  /** Commands of the present batch for the machine. */
+  /** The commands of the current batch, not yet passed to the state machine. */
   #routed: Routed[] = [];
 
   constructor(deps: ForwarderDeps) {
@@ -78,7 +78,9 @@ export class Forwarder {
     return { book: this.#deps.dispatcher.scripts, needsTexts: this.lacks('named-scripts') };
   }
 
-  /** Hands a command to the machine at the end of its batch. `wrap` changes its answer. */
+  /**
+   * Queues a command, which goes to the state machine at the end of its batch. `wrap` transforms the command's reply.
+   */
   forward(connection: Asker, routed: Routed | Failure, wrap?: TicketWrapper): void {
     if (routed instanceof Failure) return connection.reply(routed);
     const deferred = connection.defer();
@@ -115,7 +117,10 @@ export class Forwarder {
     return encodeCommand(isAsked ? ['PIAZZA', 'THREE', ...words] : words);
   }
 
-  /** The command as its slave gets it. Only the slave knows the keys of an index, so it checks the user's right to them. */
+  /**
+   * Encodes a command for its slave. A search also names the user, since only the slave knows an index's keys for the
+   * ACL check.
+   */
   encodedFor(connection: Asker, { shaped, group }: CommandSpec, request: Request): Request {
     const { args } = request;
     if (group !== 'search') return shaped ? { args, raw: this.shaped(connection, args) } : request;

@@ -36,7 +36,7 @@ type Changing<T> = (connection: Connection, wanted: T, then: (refusal: string | 
 /** The process in which the gateway runs. */
 export interface GatewayHost {
   readonly relay: ChangeRelay;
-  /** Passes an input to the machine. */
+  /** Passes an input to the gateway's state machine. */
   feed(input: Happening<Extract<Input, { readonly kind: 'commands' | 'client-closed' | 'tell' }>>): void;
   /** Answers `PIAZZA word …`. */
   admin(connection: Connection, word: Buffer, args: readonly Buffer[]): void;

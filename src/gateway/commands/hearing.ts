@@ -1,4 +1,6 @@
-/** What the gateway does so that its clients hear of changed keys in time, although slaves report them on other links than replies. */
+/**
+ * Keeps notifications of changed keys in order with command replies, although slaves send the two on different links.
+ */
 import type { SlaveId } from '../../common/ids.ts';
 import { type KeyChange, RAN } from '../../common/key-change.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
@@ -14,7 +16,7 @@ export class Hearing {
   readonly #subscribers: Subscribers;
   readonly #answers: ReportedAnswers;
   readonly #catchUp: (then: () => void) => boolean;
-  /** The clients for whose next batch the gateway has caught up. */
+  /** Clients that have already waited for pending change reports, so that their next batch need not wait again. */
   readonly #caughtUp = new WeakSet<object>();
 
   /** `onlySource` returns the slave that runs all commands, if a single slave does. */
@@ -35,8 +37,8 @@ export class Hearing {
   }
 
   /**
-   * Holds back a client that asks for changes until the slaves report changes, and all earlier reports have arrived. A
-   * listening client's PING also waits for those reports. Returns whether the client is held back.
+   * Pauses a client that subscribes to key changes, until slaves report changes and all earlier reports have arrived. A
+   * subscribed client's PING also waits for those reports. Returns whether the client was paused.
    */
   holds(connection: DispatcherConnection, spec: CommandSpec, args: readonly Buffer[]): boolean {
     const isAsking = asksForChanges(spec, args);
@@ -56,8 +58,8 @@ export class Hearing {
   }
 
   /**
-   * Delays a forwarded command's answer until its report has arrived. A write without a mark waits until the gateway
-   * has caught up.
+   * Delays a forwarded command's reply until the slave's change report for it has arrived. A write without a mark
+   * (`common/mark.ts`) waits for all pending reports instead.
    */
   reported(expected: Expected, isWrite: boolean, ticket: Ticket): Ticket {
     const isHeld = expected.mark !== undefined || (isWrite && this.#subscribers.tracking.isFollowed);

@@ -1,7 +1,8 @@
 /**
- * Stands before the gateway's state machine, and holds writes back so that they reach the slaves in waves (`common/wave.ts`).
+ * Delays writes briefly before the gateway's state machine, so that they reach the slaves in groups ("waves",
+ * `common/wave.ts`) that share a commit.
  *
- * Invariant: a client's inputs reach the machine in the order in which they came.
+ * Invariant: each client's inputs reach the state machine in their original order.
  */
 import { Wave, WAVE_WRITES_MAX, type WaveOptions, Writer } from '../../common/wave.ts';
 import { isWrite } from '../route.ts';
@@ -36,13 +37,19 @@ export class HeldWrites {
     this.release();
   }
 
-  /** The answer to a probe must not overtake the UNBLOCK of a client that has left. */
+  /**
+   * Sends the input after all held inputs, so that the answer to an owner's probe cannot overtake a departed client's
+   * UNBLOCK.
+   */
   #tell(input: Input): void {
     this.#held.push(input);
     this.release();
   }
 
-  /** A write whose client is outside the wave goes at once, and takes the others along: the slaves commit anyway. */
+  /**
+   * A write from a client outside the wave is sent at once, and with it all held writes, since the slaves must commit
+   * anyway.
+   */
   #onWrites(input: Input & { readonly kind: 'commands' }): void {
     const now = this.#clock.now();
     const writer = this.#writerOf(input.client);
@@ -62,13 +69,16 @@ export class HeldWrites {
     return writer;
   }
 
-  /** To be called when the machine has answered a write. */
+  /** Call this when the state machine has answered a write. */
   answered(client: number): void {
     const writer = this.#writers.get(client);
     if (writer !== undefined) this.#wave.answered(writer, this.#clock.now());
   }
 
-  /** Feeds everything that is held. A refusal may bring its client's next input at once, which then goes behind the others. */
+  /**
+   * Passes all held inputs to the state machine. Inputs that arrive meanwhile, as after an immediate refusal, are
+   * appended.
+   */
   release(): void {
     if (this.#isReleasing) return;
     this.#isReleasing = true;

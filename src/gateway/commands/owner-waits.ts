@@ -7,7 +7,8 @@
  *
  * After nil the client blocks again, under a new id, if it still wants to (`redis/blocking/blocked-clients.ts`).
  *
- * Invariant: a wait ends with nil only if it can be served no more, and every delivery that an owner has made so far has come.
+ * Invariant: a wait ends with nil only once the owner can no longer serve it, and all deliveries (replies to served
+ * waits) sent so far have arrived.
  */
 import { isLostPartition, uncertain } from '../../common/fault.ts';
 import type { Partition } from '../../common/ids.ts';
@@ -40,7 +41,7 @@ interface Waits {
   doubt: 'none' | 'due' | 'asked';
   /** An UNBLOCKALL is in flight, or will be sent after a pause. */
   isAsking: boolean;
-  /** The ids for the next DELIVERED. */
+  /** The ids of withdrawn waits that the next DELIVERED will settle. */
   readonly unblocked: number[];
   /** A DELIVERED is in flight. */
   isSettling: boolean;
@@ -54,7 +55,7 @@ interface OpenWait {
    * element.
    */
   isBlocked: boolean;
-  /** The outcome to give if the pending answer to BLOCK only says that the client waits. */
+  /** The reply with which the wait ends once its BLOCK is answered, unless that answer already has a result. */
   ending: Reply;
 }
 
@@ -106,7 +107,10 @@ export class OwnerWaits {
     return () => this.#withdraw(waits, id);
   }
 
-  /** The owners of these partitions may have lost waiters, and deliveries may not have come. */
+  /**
+   * Resynchronizes with the owners of these partitions, which may have lost waiters, or whose deliveries may have been
+   * lost.
+   */
   doubt(partitions: readonly Partition[]): void {
     for (const waits of partitions.flatMap((partition) => this.#byPartition.get(partition) ?? [])) {
       waits.doubt = 'due';
@@ -185,7 +189,10 @@ export class OwnerWaits {
     this.#unblock(waits, id, open);
   }
 
-  /** UNBLOCK must not wait in the lane, or the waiter would be served meanwhile. If it may overtake its BLOCK, it is sent again. */
+  /**
+   * Sends UNBLOCK ahead of queued commands, or the waiter might be served meanwhile. If the BLOCK is still unanswered,
+   * the UNBLOCK may overtake it, and so is sent again after that answer.
+   */
   #unblock(waits: Waits, id: number, { isBlocked }: OpenWait): void {
     this.#host.tell(waits.partition, ['UNBLOCK', `${id}`]);
     if (!isBlocked) return;
@@ -233,7 +240,7 @@ export class OwnerWaits {
     if (reply instanceof Failure) return isLostPartition(reply.text) ? reply : undefined;
     const [last, isComplete] = isList(reply) ? reply : [];
     if (typeof last !== 'number' || (isComplete === 1 && last > waits.heard)) return undefined;
-    // The numbers begin anew in a partition whose data was given up.
+    // Delivery numbers restart in a partition that was forfeited.
     const isMissing = last > waits.heard;
     if (isMissing || last < heardThen) waits.heard = last;
     if (last > 0) this.#noteUntold(waits, UNTOLD_BYTES_MAX);
@@ -264,5 +271,8 @@ function end(waits: Waits, id: number, ending: Reply): void {
   else if (open !== undefined) open.ending = ending;
 }
 
-/** Without an owner nobody knows whether a wait was served. */
+/**
+ * The reply to a wait whose DELIVERED has failed: UNCERTAIN, since it may have been served, unless the partition is
+ * lost.
+ */
 const outcomeAfter = (failure: Failure): Failure => (isLostPartition(failure.text) ? failure : unknown);

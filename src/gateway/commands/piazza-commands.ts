@@ -164,7 +164,7 @@ export class PiazzaCommands {
     this.#router.changeLibraries(connection, args);
   }
 
-  /** The slave gets the words as they came, in their place among the other commands. */
+  /** Forwards `PIAZZA TRACE` or `PIAZZA ONCE` unchanged, in order with the client's other commands. */
   #passOn(connection: Connection, words: readonly Buffer[], carried: Carried | Failure): void {
     if (carried instanceof Failure) return connection.reply(carried);
     const { command, split, wrap } = carried;

@@ -1,6 +1,7 @@
 /**
- * Scripts at the port for reads. A replica of Redis runs any script until it writes, and libraries send it `EVAL` to read. So a
- * script runs as its `_RO` form, which every version of a slave knows, and the error at its first write becomes that of a replica.
+ * Runs scripts at the read port. A Redis replica runs any script until it tries to write, so client libraries send it
+ * plain `EVAL` for reads. To match that, a script is run in its `_RO` form, which all slave versions support, and the
+ * error at its first write is replaced by a replica's READONLY error.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, isList, type Reply } from '../../common/reply.ts';

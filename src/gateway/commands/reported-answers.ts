@@ -1,6 +1,7 @@
 /**
- * While clients cache, a forwarded command is answered only when its slave's report has come (protocol, M11). So a write's
- * invalidations are sent before others hear of it through this gateway, and a value is tracked before its client has it.
+ * With client-side caching, a forwarded command is answered only after the slave's change report for it has arrived
+ * (protocol, M11). So this gateway sends a write's invalidations before it reveals the write, and tracks a key before
+ * the client gets its value.
  *
  *     the reply ─┬─ the report has come, or comes ────────────────────► answered
  *                └─ the gateway has caught up, and has no report ─► the client's cache is void ─► answered
@@ -19,7 +20,7 @@ interface Host {
 
 /** The reports that are expected for a command. */
 export interface Expected {
-  /** Without a mark, the answer waits until the gateway has caught up. */
+  /** The tag that matches the command with its reports. Without it, the reply waits for all pending reports. */
   readonly mark: Mark | undefined;
   /** The number of reports: one for each part of the command. */
   readonly reports: number;
@@ -62,7 +63,7 @@ export class ReportedAnswers {
     };
   }
 
-  /** To be called when all that came with this report has been handled. */
+  /** Counts a report for the command with this mark. Call it after handling the changes that came with the report. */
   reported(mark: Mark): void {
     const open = this.#open.get(mark);
     if (open !== undefined && (open.due -= 1) === 0) open.release?.();

@@ -1,6 +1,6 @@
 /**
- * Runs scatter-gather commands (`redis/commands/scatter-gather.ts`) at the gateway. Their questions go through
- * the machine like clients' commands.
+ * Runs scatter-gather commands (`redis/commands/scatter-gather.ts`) at the gateway. Their subrequests go through the
+ * state machine like clients' commands.
  */
 import type { ScatterGather } from '../../redis/commands/scatter-gather.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -23,7 +23,7 @@ export interface Running {
   readonly ticket: Ticket;
 }
 
-/** Sends the scatter-gather command's next questions, or gives the client its answer. */
+/** Sends the scatter-gather command's next subrequests, or gives the client its answer. */
 export function runScatterGather(
   host: ScatterGatherHost,
   running: Running,

@@ -52,7 +52,7 @@ export class Way {
     return this.#waits('gateway', true);
   }
 
-  /** Whether what the slave in this process has refused may be forwarded now. */
+  /** Whether a command that the local slave has refused may be forwarded now. */
   mayForward(work: Work): boolean {
     if ('step' in work) this.#take();
     else this.#take(work.spec, work.args);
@@ -68,13 +68,17 @@ export class Way {
     return this.direct?.mustWait(need) === true || (isWrite && this.#reads.holdsWrite());
   }
 
-  /** The transaction in which a read is forwarded; undefined if it goes as it is. */
+  /**
+   * The transaction that wraps a read so that it can be retried (E12); undefined if the read is forwarded unwrapped.
+   */
   transactionFor(read: Queued): OwnerStep | undefined {
     if (!this.#reads.isNumbered(read.spec)) return undefined;
     return { kind: 'execute', slot: slot(0), commands: [read], watches: [] };
   }
 
-  /** A WATCH that is lost with its owner is like one that came just before the failover: its EXEC will do nothing. */
+  /**
+   * Turns an UNCERTAIN reply to WATCH into OK, and makes the next EXEC abort, as for a WATCH just before a failover.
+   */
   finishOf({ kind }: OwnerStep, finish: Finish | undefined): Finish | undefined {
     if (kind !== 'watch' || finish === undefined) return finish;
     return (theirs) => {
@@ -84,7 +88,7 @@ export class Way {
     };
   }
 
-  /** Notes that the command in hand is forwarded. */
+  /** Records that the current command is forwarded, and wraps its ticket to track the reply. */
   forwarded(routed: Routed, ticket: Ticket): Ticket {
     const counted = this.direct?.forwarded(ticket) ?? ticket;
     const isWrite = 'write' in routed && routed.write;

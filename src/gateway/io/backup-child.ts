@@ -1,4 +1,4 @@
-/** Starts the process that makes a backup (`server/io/backup-process.ts`), and hears how it ends. */
+/** Starts the process that makes a backup (`server/io/backup-process.ts`), and reports its outcome. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 

@@ -15,7 +15,7 @@ import {
 import { LongWrites } from '../../redis/protocol/io/long-writes.ts';
 import { ReplyScanner } from '../../redis/protocol/scanner.ts';
 
-/** The replies to all clients come over one link, so it may bring 2 MiB in a turn, as a socket of Node may. */
+/** One link carries the replies for all clients, so it may read 2 MiB per event-loop turn, as a Node socket does. */
 const READS_PER_TURN = 32;
 
 export class BusyConnection {

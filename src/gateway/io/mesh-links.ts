@@ -99,7 +99,7 @@ export class MeshLinks {
     });
   }
 
-  /** Whether the view has a slave that knows no mesh. */
+  /** Whether the view has a slave that is too old to support the mesh. */
   get hasSlaveWithoutMesh(): boolean {
     return this.#earlier.size > 0;
   }
@@ -117,7 +117,7 @@ export class MeshLinks {
     this.#dial();
   }
 
-  /** Resolves when the others have what was sent so far, or after a short while. */
+  /** Resolves when the other servers have confirmed all messages sent so far, or after a short timeout. */
   async flush(): Promise<void> {
     const receipt = this.pubsub.mesh.confirm();
     const end = now() + CLOSING_MS;

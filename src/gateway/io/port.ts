@@ -87,8 +87,8 @@ export interface GatewayOptions {
   readonly peerPort: number;
   readonly settings: ClusterSettings;
   /**
-   * Which slaves answer reads: the owner, or any member. If the replication protocol makes reads at followers as strong,
-   * it is always any member.
+   * Which slaves answer reads: the owner, or any member. This is ignored, and any member answers, if the replication
+   * protocol makes follower reads as consistent as owner reads.
    */
   readonly readFrom: 'owner' | 'any';
   /** The slave in whose process the gateway runs. It answers the reads of the partitions that it holds. */
@@ -140,11 +140,11 @@ export interface GatewayCounters {
   /** Commands that slaves have not answered yet. */
   readonly inFlight: number;
   readonly clients: number;
-  /** Published messages that were not sent to a slave, because it had not taken the earlier ones. */
+  /** Published messages that were dropped because a slave's backlog was full. */
   readonly messagesMissed: number;
 }
 
-/** The statistics of the process that has a server's client port. In `piazza-server`, the main thread has them. */
+/** The statistics of whichever part serves the client port: in `piazza-server`, that is the main thread. */
 export interface OwnFigures {
   /** Undefined in a coordination server. */
   readonly slave: SlaveId | undefined;
@@ -158,13 +158,13 @@ export interface Gateway {
   readonly handler: RespHandler;
   readonly counters: GatewayCounters;
   readonly dispatcher: CountingDispatcher & { readonly pause: ClientPause };
-  /** How long forwarded commands took. Whoever shows them clears them. */
+  /** The latencies of forwarded commands. The reader resets them after each sample. */
   readonly latencies: Latencies;
   /** Delivers a message to the gateway's clients. */
   deliver(message: Message): void;
   /** The `accounts` have changed. */
   usersChanged(): void;
-  /** Refuses the commands that still wait for their first owner. */
+  /** Refuses the queued commands that have never been sent to an owner. */
   withdraw(): void;
   updateView(view: View, unavailable: ReadonlySet<Partition>): void;
   /** Answers all open commands, within little more than a second, and closes all of its own connections. */

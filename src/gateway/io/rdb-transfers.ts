@@ -1,12 +1,12 @@
 /**
- * Sends a backup to `redis-cli --rdb`. Another process makes it (`server/io/backup-process.ts`), as a client of this port, so
- * that it takes neither this thread nor this heap.
+ * Sends a backup to `redis-cli --rdb`. A child process makes the backup (`server/io/backup-process.ts`) as a client of
+ * this port, so that it neither blocks this thread nor fills this heap.
  *
  *     backup process ─► its standard output ─► `$EOF:mark` │ the dump │ mark ─► client
  *
  * Invariants
  *   1. The mark follows only if the process has ended well. Otherwise the connection is cut, and the client reports an error.
- *   2. One backup is made at a time. Its output is not read while the client has UNREAD_BYTES_MAX to take.
+ *   2. One backup is made at a time. Reading its output pauses while the client has UNREAD_BYTES_MAX unread.
  */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -77,7 +77,7 @@ export class RdbTransfers {
   }
 }
 
-/** Rejects if the client has gone, or takes nothing. */
+/** Waits until the client's output buffer has room. Rejects if the client disconnects or stops reading. */
 async function untilTaken(connection: DispatcherConnection): Promise<void> {
   const end = performance.now() + STALL_MS_MAX;
   while (!connection.isClosing && connection.outputBytes >= UNREAD_BYTES_MAX) {

@@ -1,5 +1,6 @@
 /**
- * How messages reach all servers while one of them knows no mesh (`redis/pubsub/pubsub.ts`). It runs at coordination servers.
+ * The fallback for pub/sub while some server does not support the mesh (`redis/pubsub/pubsub.ts`): coordination servers
+ * relay the messages.
  *
  *     a client of s1 ── PUBLISH ──► s1 ── relay ──► each gateway's clients
  *                                             └───► s2 ──► its clients …      only by the gateway that leads
@@ -18,13 +19,13 @@ import { encodeCommand } from '../../redis/protocol/writer.ts';
 import type { DialAddress } from '../dial-list.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
-/** The most bytes of messages that a slave has not taken yet. Beyond that it misses further messages. */
+/** The limit on a slave's unacknowledged message bytes. Beyond it, messages to that slave are dropped. */
 const WAITING_BYTES_MAX = 16 << 20;
 
 export interface RelayEvents {
   /** Passes a message from this gateway's clients on to the other gateways. */
   share(message: Message): void;
-  /** Whether another gateway passes the messages of slaves on to the others. */
+  /** Whether this server is a standby, which leaves the relaying between slaves to the leader's gateway. */
   isSecond(): boolean;
   /** Delivers a message to the gateway's own clients. */
   deliver(message: Message): void;
@@ -53,7 +54,7 @@ export class Relay {
     });
   }
 
-  /** The number of messages that were not sent to a slave, because it had not taken the earlier ones. */
+  /** The number of messages that were dropped because a slave's backlog was full. */
   get missed(): number {
     return this.#missed;
   }
@@ -81,7 +82,7 @@ export class Relay {
     this.#slaves.close();
   }
 
-  /** A number is how many bytes the slave has taken, and a list is a message. */
+  /** Handles a reply from a slave: a number acknowledges that many bytes, and a list is a published message. */
   #onReply(slave: SlaveId, raw: Buffer): void {
     const reply = decodeReply(raw);
     if (typeof reply === 'number') {

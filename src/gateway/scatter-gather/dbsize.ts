@@ -30,7 +30,7 @@ interface Asker {
   readonly request: number;
   readonly client: number;
   readonly deadline: Instant;
-  /** What each owner is asked. */
+  /** The encoded command that is sent to each owner. */
   readonly bytes: Buffer;
   readonly database?: number;
 }
@@ -54,12 +54,13 @@ function askOwners(state: State, whole: Forward, database: number, links: readon
     send(state, link, newForward({ request, client, write: false, deadline, bytes }, undefined, merge));
 }
 
-/** Asks for each partition in its lane. */
+/** Sends one count subrequest per partition, through that partition's lane. */
 function countEach(state: State, whole: Forward, database: number, now: Instant): void {
   if (!hasRoom(state, whole, state.lanes.length)) return;
   const merge = newMerge(whole, { kind: 'counts', database }, state.lanes.length);
   const { request, deadline } = whole;
-  // Nothing else of this client is in the lanes. So nothing comes behind these reads, and they may always be repeated.
+  // Use a unique client id, so that no later command of the same client follows these reads, and they can always be
+  // retried.
   const client = -2 - request;
   for (const lane of state.lanes) {
     const { bytes } = commandOf({ kind: 'databases', partition: lane.partition });
@@ -82,7 +83,7 @@ function hasRoom(state: State, whole: Forward, questions: number): boolean {
 /** Whether the command is a DBSIZE subrequest to an owner. */
 export const isCount = ({ merge }: Forward): boolean => merge?.form.kind === 'dbsize';
 
-/** Takes an owner's answer. When all have answered, the sum is known, or each partition is asked for. */
+/** Handles an owner's count. After the last count, answers with the sum, or falls back to counting each partition. */
 export function onCount(state: State, part: Forward, raw: Buffer, now: Instant): void {
   const { merge, answered } = part;
   if (merge?.form.kind !== 'dbsize' || answered) return;
@@ -96,7 +97,9 @@ export function onCount(state: State, part: Forward, raw: Buffer, now: Instant):
   countEach(state, whole, form.database, now);
 }
 
-/** Slaves of the version before cannot say how many keys a partition has. While there are any, a refusal is the answer. */
+/**
+ * Whether all slaves can count keys per partition. If some are too old for that, an owner's refusal goes to the client.
+ */
 const canCountEach = ({ view }: State): boolean => view === undefined || supports(view, 'partition-counts');
 
 /** Fails the DBSIZE subrequests that were in flight on a closed link. */

@@ -1,4 +1,4 @@
-/** Scatter-gather commands at the gateway: turns their questions into commands for slaves, and adds FLUSHALL. */
+/** Encodes the subrequests ("questions") of scatter-gather commands for slaves, and builds FLUSHALL and FLUSHDB. */
 import { carrying } from '../../redis/commands/piazza/elsewhere.ts';
 import { flushRefusal } from '../../redis/types/generic/flush.ts';
 import { flush, type Supports } from '../../redis/types/generic/flush-command.ts';
