@@ -71,6 +71,42 @@ describe('the indexes of a table', () => {
     expect(slave.say(`FT.SEARCH i w'${'a?'.repeat(600)}' DIALECT 2`)[0]).to.match(/^-LIMIT a wildcard/);
   });
 
+  describe('with long texts', () => {
+    const TEXTS = 'FT.CREATE i PREFIX 1 d: SCHEMA t TEXT';
+    const textOf = (name: string, words: number): string =>
+      Array.from({ length: words }, (_, n) => `${name}a${n}ing`).join();
+
+    it('stem one in slices, in a build and after a write', () => {
+      const slave = new SearchingSlave();
+      const terms = (): number => slave.indexNamed('i').contents.fields.text.vocabulary.dictionary.size;
+      slave.write(`HSET d:1 t ${textOf('x', 3_000)}`, TEXTS);
+      slave.turn();
+      expect(terms()).to.be.within(1, 1_000);
+      expect(slave.say('FT.SEARCH i xa2999ed NOCONTENT')).to.deep.equal(['*2 :1 d:1']);
+      slave.write(`HSET d:2 t ${textOf('y', 3_000)}`);
+      slave.turn();
+      expect(terms()).to.be.within(6_001, 7_000);
+      expect(slave.say('KEYS d:2*', 'FT.SEARCH i ya2999ed NOCONTENT')).to.deep.equal(['*1 d:2', '*2 :1 d:2']);
+    });
+
+    it('find the last versions in their order, through writes and compactions meanwhile', () => {
+      const slave = new SearchingSlave({ sliceSteps: 2, recordBytes: 0 });
+      const random = prng(2);
+      const texts = new Map<string, string>();
+      slave.say(TEXTS, COUNT);
+      for (let turn = 0; turn < 150; turn += 1) {
+        const [key, name] = [`d:${below(random, 6)}`, ['x', 'y', ''][below(random, 3)]];
+        texts.delete(key);
+        texts.set(key, name);
+        slave.write(`DEL ${key}`, ...(name === '' ? [] : [`HSET ${key} t ${textOf(name, 200)}`]));
+        if (below(random, 2) === 0) slave.turn();
+        if (below(random, 5) > 0) continue;
+        const found = slave.say('FT.AGGREGATE i xa199ed LOAD 1 __key')[0].match(/d:\d+/g) ?? [];
+        expect(found).to.deep.equal([...texts.keys()].filter((one) => texts.get(one) === 'x'));
+      }
+    });
+  });
+
   it('show the progress of a new index, but let FT.INFO wait for any other build', () => {
     const slave = new SearchingSlave();
     expect(figureIn(slave.say(...documents(40), CREATE, 'FT.INFO i').at(-1), ' indexing')).to.equal('1');

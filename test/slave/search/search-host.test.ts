@@ -241,6 +241,12 @@ describe('the right to an index', () => {
       expect(sent.join()).to.match(/^PIAZZA AS u /);
     });
 
+  it('is needed for an alias of the same name', () => {
+    const script = (alias: string): string =>
+      `EVAL redis.call('FT.CREATE','j','PREFIX',1,'x','SCHEMA','n','TAG');redis.call('FT.ALIASADD','${alias}','j') 0`;
+    expect(['a', 'i'].filter((alias) => isAllowed('+@all ~x*', script(alias)))).to.deep.equal(['a']);
+  });
+
   it('holds in scripts, and changes need the right to write', () => {
     const changes = [
       'FT.DROPINDEX i DD',

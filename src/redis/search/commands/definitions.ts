@@ -71,7 +71,12 @@ export const ftAliasUpdate: SearchCommand = (call) => {
   const alias = wordAt(call, 1);
   const target = indexNamed(call, wordAt(call, 2));
   if (target === undefined) throw searchError('Unknown index name (or name is an alias itself)');
-  for (const { definition } of [target, indexOfAlias(call, alias) ?? target])
+  // An index of the alias's name hides the alias only until that index is dropped.
+  for (const { definition } of [
+    target,
+    indexOfAlias(call, alias) ?? target,
+    indexNamed(call, alias) ?? target,
+  ])
     checkAccess(call, definition, 'write');
   store(call.writeSet, aliasKeyOf(alias), [
     'FT.ALIASUPDATE',

@@ -23,6 +23,13 @@ import { NumericIndex } from './numeric-index.ts';
 import { SortValues } from './sort-values.ts';
 import { TagIndex } from './tag-index.ts';
 import { type Reading, ValueReader } from './values.ts';
+import type { Work } from '../work.ts';
+
+export interface Stemming {
+  readonly work: Work;
+  /** The size of the texts that the work keeps. */
+  readonly bytes: number;
+}
 
 export interface IndexingFailure {
   readonly field: Field | undefined;
@@ -48,7 +55,7 @@ const FIELD_BYTES = 1500;
 /** No language has a longer name. */
 const LANGUAGE_BYTES_MAX = 32;
 
-/** All replicas index a document without a pause, which takes seconds at this size. Vectors do not count. */
+/** All replicas add a document's row without a pause, which can take seconds at this size. Vectors do not count. */
 const DOCUMENT_MIB_MAX = 16;
 const VALUE_BYTES = 8;
 
@@ -106,8 +113,7 @@ export class FieldIndexes {
    * @throws Refusal if the memory is exhausted.
    */
   add(row: number, document: SearchDocument): IndexingFailure | undefined {
-    const { language, score } = this.#definition;
-    const draft: Draft = { row, document, texts: [], additions: [], records: 0, bytes: 0, language, score };
+    const draft = this.#draftOf(row, document);
     const failure = this.#read(draft);
     if (failure !== undefined) return failure;
     if (this.#isEmpty) this.#memory.take(this.#readers.length * FIELD_BYTES);
@@ -117,6 +123,29 @@ export class FieldIndexes {
     if (this.#scoreReader !== undefined) this.#scores.set(row, draft.score);
     this.#records += draft.records;
     return undefined;
+  }
+
+  /** The work of stemming a document's words ahead of `add`. Undefined if it has less text than `bytesMin`, or too much. */
+  stemmingOf(document: SearchDocument, bytesMin: number): Stemming | undefined {
+    const draft = this.#draftOf(0, document);
+    for (const { field, reader } of this.#readers) {
+      const isStemmed = field.kind === 'TEXT' && !field.flags.has('NOSTEM') && !field.flags.has('NOINDEX');
+      const reading = isStemmed ? reader.strings(document) : undefined;
+      if (!isStemmed || typeof reading !== 'object') continue;
+      draft.texts.push({ field, values: reading.all });
+      draft.bytes += bytesOf(reading.all);
+      if (draft.bytes > DOCUMENT_MIB_MAX << 20) return undefined;
+    }
+    if (draft.bytes <= bytesMin) return undefined;
+    this.#readLanguageAndScore(draft);
+    // The document's own bytes are not valid after a pause.
+    const texts = draft.texts.flatMap(({ values }) => values.map((value) => Buffer.from(value)));
+    return { work: this.text.vocabulary.learn(texts, draft.language), bytes: draft.bytes };
+  }
+
+  #draftOf(row: number, document: SearchDocument): Draft {
+    const { language, score } = this.#definition;
+    return { row, document, texts: [], additions: [], records: 0, bytes: 0, language, score };
   }
 
   tags(field: TagField): TagIndex {

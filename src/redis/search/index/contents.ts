@@ -20,13 +20,15 @@ import { Refusal } from '../../keyspace/refusal.ts';
 import type { ReadView } from '../../keyspace/write-set.ts';
 import type { Definition } from '../definition/definition.ts';
 import { filterOf } from '../expressions/index-filter.ts';
-import { FieldIndexes, type IndexingFailure } from '../fields/field-indexes.ts';
+import { FieldIndexes, type IndexingFailure, type Stemming } from '../fields/field-indexes.ts';
 import { MemoryAccount, type MemoryPool } from '../memory.ts';
 import { Column } from '../structures/column.ts';
 import { Dictionary } from '../structures/dictionary.ts';
 import { documentOf, entryAt, isOfKeyType } from './documents.ts';
 import { Expiries } from './expiries.ts';
 import { LiveRows } from './live-rows.ts';
+import type { Work } from '../work.ts';
+import { RECORD_BYTES_MAX } from '../../commands/limits.ts';
 
 /** A row for a version that is not committed yet. Only the queries that see this version see the row. */
 interface Provisional {
@@ -42,6 +44,9 @@ interface Provisional {
 const KEY_WEIGHT = 32;
 const ROW_WEIGHT = 32;
 const FIELD_RECORD_WEIGHT = 12;
+
+/** A document with more text than so many full records is stemmed in steps. */
+const LONG_TEXT_RECORDS = 4;
 
 const STALE_BYTES = 16;
 const PROVISIONAL_BYTES = 200;
@@ -79,6 +84,8 @@ export class Contents {
   readonly #marks: Column<Uint32Array>;
   readonly #stale = new Deque<number>();
   readonly #provisional = new KeyMap<Provisional>();
+  /** The key whose long text is being stemmed. It counts as stale, and no other key is indexed before it. */
+  #stemming: (Stemming & { readonly id: number }) | undefined;
 
   constructor(definition: Definition, pool: MemoryPool) {
     const memory = (this.memory = new MemoryAccount(pool));
@@ -108,7 +115,18 @@ export class Contents {
   }
 
   get backlog(): number {
-    return this.#stale.length;
+    return this.#stale.length + Number(this.isStemming);
+  }
+
+  /** While this is true, `refreshNext` goes on with the last key, and `fill` must wait. */
+  get isStemming(): boolean {
+    return this.#stemming !== undefined;
+  }
+
+  /** The stale keys, in the order of their writes. */
+  *staleNames(): Iterable<Key> {
+    if (this.#stemming !== undefined) yield this.nameOf(this.#stemming.id);
+    for (const id of this.#stale) yield this.nameOf(id);
   }
 
   keyIdOf(row: number): number {
@@ -134,7 +152,7 @@ export class Contents {
 
   /** Whether the key existed when it was last read, or is stale. */
   mayExist(id: number): boolean {
-    return this.#weights.at(id) > 0 || this.#marks.at(id) > 0;
+    return this.#weights.at(id) > 0 || this.#marks.at(id) > 0 || this.#stemming?.id === id;
   }
 
   /** Marks a key as stale after a committed write. `isCollection`: the key may now hold a document. */
@@ -159,6 +177,7 @@ export class Contents {
   /** Dequeues the oldest stale key and reindexes it, unless it is queued again further back. */
   refreshNext(committed: ReadView): void {
     this.#change(() => {
+      if (this.#stemming !== undefined) return this.#goOnStemming(this.#stemming, committed);
       const id = this.#stale.shift();
       if (id === undefined) return;
       this.memory.release(STALE_BYTES);
@@ -179,6 +198,15 @@ export class Contents {
         this.#remember(name, { row, version: isLarge(entry.value) ? entry : Buffer.from(entry.value) });
       return row;
     });
+  }
+
+  /** Stems a long text in steps, so that `provisionalRowOf` is quick. */
+  *stemAhead(name: Key, entry: Entry, view: ReadView, queryMemory: MemoryAccount): Work {
+    const stemming = this.#change(() => this.#stemmingOf(name, entry, view));
+    if (stemming === undefined) return;
+    queryMemory.take(stemming.bytes);
+    while (this.#change(() => stemming.work.next().done) === false) yield;
+    queryMemory.release(stemming.bytes);
   }
 
   #remember(name: Key, provisional: Provisional | undefined): void {
@@ -216,6 +244,40 @@ export class Contents {
 
   #refresh(id: number, name: Key, committed: ReadView): void {
     const entry = entryAt(name, committed);
+    const stemming = this.#stemmingOf(name, entry, committed);
+    if (stemming === undefined) return this.#replaceRow(id, name, entry, committed);
+    this.memory.take(stemming.bytes);
+    this.#stemming = { id, ...stemming };
+    this.#goOnStemming(this.#stemming, committed);
+  }
+
+  #goOnStemming({ id, work, bytes }: Stemming & { readonly id: number }, committed: ReadView): void {
+    if (work.next().done !== true) return;
+    this.#stemming = undefined;
+    this.memory.release(bytes);
+    const name = this.nameOf(id);
+    // A key that was written meanwhile is in the queue again, and the words of its old version may be garbage.
+    if (this.#marks.at(id) > 0) this.totalWeight += bytes;
+    else this.#replaceRow(id, name, entryAt(name, committed), committed);
+  }
+
+  #stemmingOf(name: Key, entry: Entry | undefined, view: ReadView): Stemming | undefined {
+    if (this.fields.text.fields.length === 0 || !isOfKeyType(entry, this.definition)) return undefined;
+    const bytesMin = LONG_TEXT_RECORDS * Math.min(view.recordBytes ?? Infinity, RECORD_BYTES_MAX);
+    if (!isLarge(entry.value) && entry.value.length <= bytesMin) return undefined;
+    try {
+      const document = documentOf(name, entry, view);
+      return this.#filter?.(name, document) === false
+        ? undefined
+        : this.fields.stemmingOf(document, bytesMin);
+    } catch (error) {
+      // `#append` meets the same refusal, and reports it.
+      if (error instanceof Refusal) return undefined;
+      throw error;
+    }
+  }
+
+  #replaceRow(id: number, name: Key, entry: Entry | undefined, committed: ReadView): void {
     const old = this.#rows.at(id) - 1;
     if (old >= 0) this.live.delete(old, this.fields.lengthOf(old));
     const row = isOfKeyType(entry, this.definition) ? this.#addLive(id, name, entry, committed) : undefined;

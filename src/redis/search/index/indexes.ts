@@ -38,7 +38,10 @@ export interface IndexSource {
 }
 
 export const OVER_LIMIT = new Refusal(
-  fault('LIMIT', 'the index has outgrown --index-memory: raise that, drop an index, or delete documents'),
+  fault(
+    'LIMIT',
+    'the index has outgrown --index-memory: raise that, drop an index, or delete documents by their keys and await its rebuild',
+  ),
 );
 const FAILED = new Refusal(
   new Failure('ERR the index has failed by an internal error, see the log of the slave'),
@@ -71,6 +74,8 @@ interface Pass {
   /** An index that is reset during the pass has other contents, and waits for the next pass. */
   readonly filling: Map<SearchIndex, Contents>;
   last: Key | undefined;
+  /** The indexes that cover the last key. */
+  covering: readonly SearchIndex[];
 }
 
 export class Indexes {
@@ -181,8 +186,8 @@ export class Indexes {
     const isPaced = index.isAwaited || index.contents.backlog > BACKLOG_MAX;
     let owed = isPaced ? Math.min(index.newMarks, PACED_MARKS_MAX) : 0;
     index.newMarks = 0;
-    // Do one step more than `owed`, so that the backlog shrinks.
-    for (; !isDone() && (owed >= 0 || !isLate()); owed -= 1) {
+    // Index one key more than `owed`, so that the backlog shrinks.
+    for (; !isDone() && (owed >= 0 || !isLate()); owed -= Number(owed === 0 || !index.contents.isStemming)) {
       noteProgress();
       index.work(this.#source.committed);
       this.#check(index);
@@ -199,7 +204,9 @@ export class Indexes {
       entries: this.#source.scan()[Symbol.iterator](),
       filling: new Map([...this.#unbuilt].map((index) => [index, index.contents])),
       last: undefined,
+      covering: [],
     });
+    if (this.#goesOnStemming(pass)) return;
     // Discard the pass if the scan throws, because its iterator would then appear to be finished.
     this.#pass = undefined;
     const next = pass.filling.size === 0 ? undefined : pass.entries.next();
@@ -207,13 +214,22 @@ export class Indexes {
     this.#pass = pass;
     const [key, entry] = next.value;
     pass.last = nameOf(key);
-    const indexes = this.covering(pass.last);
+    const indexes = (pass.covering = this.covering(pass.last));
     for (const index of indexes) {
       const contents = pass.filling.get(index);
       if (contents?.listsKeys === true || isOfKeyType(entry, index.definition))
         contents?.fill(pass.last, this.#source.committed);
     }
     for (const index of indexes) this.#check(index);
+  }
+
+  /** Takes a step if an index has not finished the last key of the pass. */
+  #goesOnStemming({ covering, filling }: Pass): boolean {
+    const index = covering.find((one) => filling.get(one)?.isStemming === true);
+    if (index === undefined) return false;
+    index.contents.refreshNext(this.#source.committed);
+    this.#check(index);
+    return true;
   }
 
   #endPass({ filling }: Pass): void {

@@ -55,6 +55,7 @@ export class Moment {
     const { contents } = this;
     const { definition, fields } = contents;
     for (const name of this.#pending) {
+      yield* contents.stemAhead(name, this.#entryAt(name), this.#view, memory);
       const row = contents.provisionalRowOf(name, this.#entryAt(name), this.#view);
       if (contents.broken !== undefined) throw contents.broken.error;
       if (row !== undefined) this.#rows.add(row, fields.lengthOf(row));

@@ -19,6 +19,9 @@ const COMPACTION_STEPS = 3;
 /** The maximum number of dead rows or keys that one compaction step skips. */
 const SKIPPED_MAX = 256;
 
+/** New contents take over the stale keys in one step, to keep their order (Q14). A compaction waits while there are more. */
+const INHERITED_MARKS_MAX = 32_768;
+
 interface Compaction {
   readonly next: Contents;
   readonly ids: Iterator<number | undefined, void>;
@@ -100,8 +103,11 @@ export class SearchIndex {
   compactIfDue(garbageMin: number, roomBytes: number): void {
     const { isFilled, liveWeight, totalWeight } = this.contents;
     const isDue = isFilled && totalWeight - liveWeight >= Math.max(liveWeight, garbageMin);
-    if (isDue && this.liveBytes < roomBytes)
-      this.#compaction ??= { next: new Contents(this.definition, this.#pool), ids: keyIdsOf(this.contents) };
+    if (!isDue || this.#compaction !== undefined || this.liveBytes >= roomBytes) return;
+    if (this.contents.backlog > INHERITED_MARKS_MAX) return;
+    const next = new Contents(this.definition, this.#pool);
+    for (const name of this.contents.staleNames()) next.mark(name, true);
+    this.#compaction = { next, ids: keyIdsOf(this.contents) };
   }
 
   /** Starts again with empty contents. */
@@ -120,10 +126,13 @@ export class SearchIndex {
   }
 
   #compact({ next, ids }: Compaction, committed: ReadView): void {
+    if (next.isStemming) return next.refreshNext(committed);
     const { done, value: id } = ids.next();
     if (done !== true) return id === undefined ? undefined : next.fill(this.contents.nameOf(id), committed);
     next.isFilled = true;
-    if (next.backlog > this.contents.backlog) return next.refreshNext(committed);
+    // The new contents must also have the key that the old ones are stemming, or each compaction would undo that work.
+    if (next.backlog > this.contents.backlog - Number(this.contents.isStemming))
+      return next.refreshNext(committed);
     if (this.broken !== undefined) return;
     this.contents.memory.close();
     this.contents = this.#counting(next);
