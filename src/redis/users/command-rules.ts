@@ -125,7 +125,7 @@ export class CommandRulesDraft {
   #isIdle(rule: string): boolean {
     const target = rule.slice(1);
     if (target.startsWith('@')) return false;
-    if (isFirstArgument(target)) return rule.startsWith('+') && this.#allows(commandIn(target));
+    if (isFirstArgument(target)) return !target.startsWith('ft.') && this.#allows(commandIn(target));
     return powersNamed(target).every((name) => this.#allows(name) === rule.startsWith('+'));
   }
 

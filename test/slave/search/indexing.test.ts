@@ -89,6 +89,23 @@ describe('the indexes of a table', () => {
       expect(slave.say('KEYS d:2*', 'FT.SEARCH i ya2999ed NOCONTENT')).to.deep.equal(['*1 d:2', '*2 :1 d:2']);
     });
 
+    for (const keys of [1, 50])
+      it(`answer a search while ${keys} of them are written in turn`, () => {
+        const slave = new SearchingSlave();
+        const client = slave.client();
+        const write = (turn: number): void =>
+          slave.write(`HSET d:${turn % keys} n ${turn} t ${textOf('x', 2_000)}`);
+        slave.say(TEXTS, COUNT);
+        [0, 1, 2].forEach(write);
+        const heard = [...client.say(COUNT)];
+        for (let turn = 3; turn < 20 && heard.length === 0; turn += 1) {
+          write(turn);
+          slave.turn();
+          heard.push(...client.heard());
+        }
+        expect(heard.join()).to.match(/^\*1 :[1-9]/);
+      });
+
     it('find the last versions in their order, through writes and compactions meanwhile', () => {
       const slave = new SearchingSlave({ sliceSteps: 2, recordBytes: 0 });
       const random = prng(2);

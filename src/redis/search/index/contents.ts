@@ -86,6 +86,8 @@ export class Contents {
   readonly #provisional = new KeyMap<Provisional>();
   /** The key whose long text is being stemmed. It counts as stale, and no other key is indexed before it. */
   #stemming: (Stemming & { readonly id: number }) | undefined;
+  /** The keys that were written again while being stemmed. From then on they are indexed in one step, or searches could starve. */
+  readonly #oftenWritten = new Set<number>();
 
   constructor(definition: Definition, pool: MemoryPool) {
     const memory = (this.memory = new MemoryAccount(pool));
@@ -244,7 +246,7 @@ export class Contents {
 
   #refresh(id: number, name: Key, committed: ReadView): void {
     const entry = entryAt(name, committed);
-    const stemming = this.#stemmingOf(name, entry, committed);
+    const stemming = this.#oftenWritten.has(id) ? undefined : this.#stemmingOf(name, entry, committed);
     if (stemming === undefined) return this.#replaceRow(id, name, entry, committed);
     this.memory.take(stemming.bytes);
     this.#stemming = { id, ...stemming };
@@ -256,13 +258,19 @@ export class Contents {
     this.#stemming = undefined;
     this.memory.release(bytes);
     const name = this.nameOf(id);
-    // A key that was written meanwhile is in the queue again, and the words of its old version may be garbage.
-    if (this.#marks.at(id) > 0) this.totalWeight += bytes;
+    const { end } = this;
+    if (this.#marks.at(id) > 0) this.#oftenWritten.add(id);
     else this.#replaceRow(id, name, entryAt(name, committed), committed);
+    if (this.end > end) return;
+    // No new row accounts for the words, so they count for the key, and become garbage when it is next indexed.
+    this.#weights.set(id, this.#weights.at(id) + bytes);
+    this.liveWeight += bytes;
+    this.totalWeight += bytes;
   }
 
   #stemmingOf(name: Key, entry: Entry | undefined, view: ReadView): Stemming | undefined {
     if (this.fields.text.fields.length === 0 || !isOfKeyType(entry, this.definition)) return undefined;
+    if (isOfVersion(this.#provisional.get(name), entry)) return undefined;
     const bytesMin = LONG_TEXT_RECORDS * Math.min(view.recordBytes ?? Infinity, RECORD_BYTES_MAX);
     if (!isLarge(entry.value) && entry.value.length <= bytesMin) return undefined;
     try {

@@ -185,13 +185,15 @@ export class Indexes {
   #workOn(index: SearchIndex, isDone: () => boolean, isLate: () => boolean, pacedUntil: number): void {
     const isPaced = index.isAwaited || index.contents.backlog > BACKLOG_MAX;
     let owed = isPaced ? Math.min(index.newMarks, PACED_MARKS_MAX) : 0;
+    const finishesKeys = owed > 0;
     index.newMarks = 0;
     // Index one key more than `owed`, so that the backlog shrinks.
-    for (; !isDone() && (owed >= 0 || !isLate()); owed -= Number(owed === 0 || !index.contents.isStemming)) {
+    while (!isDone() && (owed >= 0 || !isLate())) {
       noteProgress();
       index.work(this.#source.committed);
       this.#check(index);
-      if (owed > 0 && this.#source.clock() > pacedUntil) owed = 0;
+      if (!finishesKeys || !index.contents.isStemming) owed -= 1;
+      if (owed >= 0 && this.#source.clock() > pacedUntil) owed = -1;
     }
     this.#check(index);
     index.compactIfDue(this.#source.garbageMin, this.#roomBytes);

@@ -95,6 +95,8 @@ export class SearchIndex {
   /** Indexes one stale key, and goes on with a compaction. */
   work(committed: ReadView): void {
     this.contents.refreshNext(committed);
+    // A compaction that ended now would discard the stemming, and could do so again and again.
+    if (this.contents.isStemming) return;
     if (this.contents.backlog === 0) this.isNew = false;
     for (let step = 0; step < COMPACTION_STEPS && this.#compaction !== undefined; step += 1)
       this.#compact(this.#compaction, committed);
@@ -130,9 +132,7 @@ export class SearchIndex {
     const { done, value: id } = ids.next();
     if (done !== true) return id === undefined ? undefined : next.fill(this.contents.nameOf(id), committed);
     next.isFilled = true;
-    // The new contents must also have the key that the old ones are stemming, or each compaction would undo that work.
-    if (next.backlog > this.contents.backlog - Number(this.contents.isStemming))
-      return next.refreshNext(committed);
+    if (next.backlog > this.contents.backlog) return next.refreshNext(committed);
     if (this.broken !== undefined) return;
     this.contents.memory.close();
     this.contents = this.#counting(next);
