@@ -9,9 +9,11 @@ import { searchError } from './errors.ts';
 
 const PATH_BYTES_MAX = 16 << 10;
 const CACHED_BYTES_MAX = 256 << 10;
+const SHORT_BYTES_MAX = 128;
 
-const cache = new Map<string, Path | Failure>();
-let cachedBytes = 0;
+/** Parsing is pure, so no result depends on what is cached. */
+const shortPaths = new Map<string, Path | Failure>();
+const longPaths = new Map<string, Path | Failure>();
 
 export function checkPathLength(text: string): void {
   if (text.length > PATH_BYTES_MAX)
@@ -21,17 +23,18 @@ export function checkPathLength(text: string): void {
 /** Returns undefined if the path is malformed. @throws Refusal if it is too long. */
 export function pathOf(text: string): Path | undefined {
   checkPathLength(text);
-  const path = cache.get(text) ?? parseAndCache(text);
+  const path =
+    text.length <= SHORT_BYTES_MAX
+      ? cachedIn(shortPaths, text, SHORT_BYTES_MAX)
+      : cachedIn(longPaths, text, PATH_BYTES_MAX);
   return path instanceof Failure ? undefined : path;
 }
 
-function parseAndCache(text: string): Path | Failure {
-  if (cachedBytes > CACHED_BYTES_MAX) {
-    cache.clear();
-    cachedBytes = 0;
-  }
+function cachedIn(cache: Map<string, Path | Failure>, text: string, textBytesMax: number): Path | Failure {
+  const known = cache.get(text);
+  if (known !== undefined) return known;
+  if (cache.size * textBytesMax >= CACHED_BYTES_MAX) cache.clear();
   const path = parsePath(Buffer.from(text, 'latin1'));
   cache.set(text, path);
-  cachedBytes += text.length;
   return path;
 }

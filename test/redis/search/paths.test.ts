@@ -7,10 +7,10 @@ const LONG = `$${'.a'.repeat(8_000)}`;
 
 describe('the JSON paths of search', () => {
   it('are shared, and forgotten when there are too many', () => {
-    const path = pathOf('$.a');
-    expect(pathOf('$.a')).to.equal(path);
+    const path = pathOf(LONG);
+    expect(pathOf(LONG)).to.equal(path);
     for (let n = 0; n < 20; n += 1) pathOf(`${LONG}${n}`);
-    expect(pathOf('$.a')).not.to.equal(path);
+    expect(pathOf(LONG)).not.to.equal(path);
   });
 
   it('have a limit for their length, and one for their work on a document', () => {

@@ -17,7 +17,6 @@ import { jsonType } from '../../types/json/type.ts';
 import type { Definition } from '../definition/definition.ts';
 import type { HashDocument, JsonDocument, SearchDocument } from '../document.ts';
 import { pathOf } from '../paths.ts';
-import { searchError } from '../errors.ts';
 
 /** What a key of database 0 holds, also if it has expired. */
 export const entryAt = (name: Key, view: ReadView): Entry | undefined =>
@@ -71,21 +70,9 @@ const STEPS_MAX = 1 << 22;
 /** Parsing one byte of a path takes as long as reading so many bytes of a document. */
 const PARSING_COST = 2 * BYTES_A_STEP;
 
-const TOO_MANY_STEPS = searchError(`LIMIT the JSON paths take more than ${STEPS_MAX} steps in one document`);
-
-class DocumentBudget extends Budget {
-  #spentSteps = 0;
-
-  override spend(bytes = 0): void {
-    this.#spentSteps += 1 + bytes / BYTES_A_STEP;
-    if (this.#spentSteps > STEPS_MAX) throw TOO_MANY_STEPS;
-    super.spend(bytes);
-  }
-}
-
 function jsonOf(name: Key, entry: Entry, data: WriteSet): JsonDocument {
   const document = new Document(name, entry, data);
-  const budget = new DocumentBudget(data);
+  const budget = new Budget(data, STEPS_MAX);
   return {
     kind: 'JSON',
     text: () => document.text(),

@@ -39,6 +39,8 @@ const TOO_MUCH = limit(`a JSON command takes at most 1 GiB of memory ${OR_LESS}`
 
 export class Budget {
   readonly #data: Pick<Data, 'timer'>;
+  readonly #stepsMax: number;
+  #checkedSteps = 0;
   #steps = 0;
   #keptBytes = 0;
   /** The part of `#keptBytes` that `briefly` does not release. */
@@ -47,8 +49,9 @@ export class Budget {
   #source: Text | undefined;
   #isLate: (() => boolean) | undefined;
 
-  constructor(data: Pick<Data, 'timer'>) {
+  constructor(data: Pick<Data, 'timer'>, stepsMax = Infinity) {
     this.#data = data;
+    this.#stepsMax = stepsMax;
   }
 
   /**
@@ -99,10 +102,13 @@ export class Budget {
     return result;
   }
 
-  /** Counts a step, and the bytes that it reads. @throws Refusal if the time limit is exceeded. */
+  /** Counts a step, and the bytes that it reads. @throws Refusal if the limit of time or steps is exceeded. */
   spend(bytes = 0): void {
     this.#steps += 1 + Math.floor(bytes / BYTES_A_STEP);
     if (this.#steps < STEPS_BETWEEN_CHECKS) return;
+    this.#checkedSteps += this.#steps;
+    if (this.#checkedSteps > this.#stepsMax)
+      throw limit(`the JSON paths take more than ${this.#stepsMax} steps in one document`);
     this.#steps = 0;
     noteProgress();
     if ((this.#isLate ??= this.#data.timer())()) throw TOO_SLOW;
