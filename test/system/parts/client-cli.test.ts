@@ -392,9 +392,10 @@ describe('the client', function () {
 
   it('exports into a file that appears when it is whole', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'piazza-export-'));
-    const server = await fakeServer(([, word, cursor]) => {
+    const server = await fakeServer(([name, word, cursor]) => {
       if (word === 'STATUS') return { reply: Buffer.from(JSON.stringify(healthy)) };
       if (word === 'DUMP') return { reply: new Failure("ERR unknown command 'FUNCTION'") };
+      if (name === 'FT._CATALOG') return { reply: new Failure("ERR unknown command 'FT._CATALOG'") };
       if (word === 'RING') return { reply: new Failure('NOPERM this user may only scan') };
       const next = cursor === '0' ? 'x1' : '0';
       return { reply: [Buffer.from(next), [Buffer.from(`key${cursor ?? ''}`), Buffer.from([0xff]), 0]] };
