@@ -48,16 +48,18 @@ export function storeWhole(name: Key, collection: Collection, writeSet: Keys): v
   writeSet.put(name, { value: encodeCollection(collection), isCollection: true, expiresAt: NEVER });
 }
 
-/** The value to store for a collection's record. A long record is first moved to pages. */
-export function storedRecordOf(
+/** Whether a collection's record is too long to be stored as it is. */
+export const needsPages = (record: Buffer, { recordBytes }: { readonly recordBytes: number }): boolean =>
+  record.length > Math.min(recordBytes, RECORD_BYTES_MAX) && !isLarge(record);
+
+/** Moves a long record to pages, and returns the value to store in its place. */
+export function movedToPages(
   record: Buffer,
-  limits: { readonly recordBytes: number; readonly writtenBytesMax: number },
-  keeping: () => Keeping,
+  { writtenBytesMax }: { readonly writtenBytesMax: number },
+  keeping: Keeping,
 ): Buffer {
   const type = typeOfRecord(record);
-  // A short record would come out of `Held` unchanged.
-  const isShort = record.length <= Math.min(limits.recordBytes, RECORD_BYTES_MAX);
-  if (type === undefined || isShort || isLarge(record)) return record;
-  if (record.length > limits.writtenBytesMax) throw TOO_MUCH;
-  return new Held(type, record, keeping()).save();
+  if (type === undefined) return record;
+  if (record.length > writtenBytesMax) throw TOO_MUCH;
+  return new Held(type, record, keeping).save();
 }

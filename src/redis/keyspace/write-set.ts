@@ -62,7 +62,7 @@ import type { Underlying } from './underlying.ts';
 import { ELSEWHERE, TOO_LONG, TOO_MUCH, NO_SEARCH } from './refusal.ts';
 import type { Data } from './data.ts';
 import { isPast, NEVER, NO_TIME } from './time.ts';
-import { storeWhole, wholeOf, wholeStringOf, storedRecordOf } from './whole-values.ts';
+import { storeWhole, wholeOf, wholeStringOf, movedToPages, needsPages } from './whole-values.ts';
 
 export type { Effect, Entry } from './entry.ts';
 
@@ -396,7 +396,7 @@ export class WriteSet implements Data, ReadView {
     this.#add({
       kind: 'put',
       key,
-      value: isCollection ? storedRecordOf(value, this, () => this.#collections) : value,
+      value: isCollection && needsPages(value, this) ? movedToPages(value, this, this.#collections) : value,
       isCollection,
       expiresAt,
     });
