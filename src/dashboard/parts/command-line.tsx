@@ -99,7 +99,7 @@ const selection = (database: number | undefined): Outcome =>
     : { text: 'OK', isError: false };
 
 async function outcomeOf(typed: string, options: Options): Promise<Outcome> {
-  // These commands return readable text, which is printed unquoted, as in redis-cli.
+  // INFO and the other reports return readable text, which is printed unquoted, as in redis-cli.
   const isText = /^(info|client\s+(list|info)|cluster\s+(info|nodes)|piazza\s+status)\b/i.test(typed);
   const [answer = []] = await run([bytesOf(typed)], {
     ...options,

@@ -159,7 +159,7 @@ class BlockingCommand implements WaitingRequest {
   ask(hear: (finding: Finding) => void, ready?: Key): void {
     this.client.restartClock?.();
     if (this.#resolve === undefined) return this.#attempt(hear, ready);
-    // These helper queries carry no mark. Their change report would be mistaken for the command's, and hold
+    // A blocking command's helper queries carry no mark. Their change report would pass for the command's, and hold
     // invalidations back until its reply (M10).
     const { mark } = this.client;
     this.client.mark = undefined;

@@ -37,7 +37,7 @@ function replyInScript(
   if (spec.name === 'pubsub') return pubsubReply(args, deps.pubsub);
   if (deps.standalone !== undefined && (spec.name === 'cluster' || spec.name === 'asking')) return noCluster;
   if (spec.name === 'sentinel') return notFromScript;
-  // These commands read no other field of a session, and their changes to it are discarded.
+  // A script's keyless commands read no other field of a session, and their changes to it are discarded.
   const connection = { isForReads: false, database: 0 } as Session;
   if (spec.kind === 'cluster') return role.clusterReply({ connection }, spec, args);
   return sessionCommandOf(spec)?.(args, connection, deps) ?? keylessReply(spec, args, deps);

@@ -79,7 +79,7 @@ const USER_SWITCHES = new Map<string, Switch<RulesDraft>>([
   ['nopass', (draft) => draft.clearPasswords(true)],
   ['resetpass', (draft) => draft.clearPasswords(false)],
   ['clearselectors', (draft) => void (draft.selectors = [])],
-  // These two have no effect, since every RESTORE payload is checked anyway.
+  // The rules about sanitizing have no effect, since every RESTORE payload is checked anyway.
   ['sanitize-payload', () => undefined],
   ['skip-sanitize-payload', () => undefined],
 ]);

@@ -271,7 +271,7 @@ export class MoveApi {
 
   #send(words: Words): Promise<Reply> {
     const { cluster, call } = this.#deps;
-    // These commands are idempotent, so they may be retried like reads.
+    // The PIAZZA commands sent here are idempotent, so they may be retried like reads.
     return cluster.command(['PIAZZA', ...words], { ...call, database: 0, purpose: 'read' });
   }
 

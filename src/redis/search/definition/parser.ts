@@ -79,7 +79,7 @@ function parseHead(args: Arguments): Head {
     const option = accepted(args, ...INDEX_OPTIONS);
     if (option !== undefined) options.add(option);
     if (option === 'NOOFFSETS') options.add('NOHL');
-    // These two words change nothing in RediSearch either.
+    // NOSCOREIDX and ASYNC change nothing in RediSearch either.
     if (option !== undefined || accepted(args, 'NOSCOREIDX', 'ASYNC')) continue;
     const name = accepted(args, 'PREFIX', 'STOPWORDS', ...SETTINGS);
     if (name === undefined) return { settings, lists, options };
