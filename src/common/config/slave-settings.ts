@@ -187,7 +187,8 @@ export const slaveSettings = {
     min: 0,
     max: 1_099_511_627_776,
     unit: 'bytes',
-    what: 'bytes of memory for all search indexes; 0: a quarter of the memory',
+    isMemoryValue: true,
+    what: 'memory for all search indexes, such as 500mb or 2gb; 0: a quarter of the memory',
     why: 'An index that outgrows it answers `LIMIT`, and writes go on.',
   },
   backlogSizeBytes: {
