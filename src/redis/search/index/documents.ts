@@ -35,19 +35,19 @@ export function documentOf(name: Key, entry: Entry, view: ReadView): SearchDocum
 /** A hash that is one record without expiry times, as most are. */
 class PlainHash implements HashDocument {
   readonly kind = 'HASH';
-  readonly #record: Packed;
+  readonly record: Packed;
 
   constructor(record: Packed) {
-    this.#record = record;
+    this.record = record;
   }
 
   get(field: string): Buffer | undefined {
-    const place = this.#record.placeOf(bytesOfText(field));
-    return place < 0 ? undefined : this.#record.valueAt(place);
+    const place = this.record.placeOf(bytesOfText(field));
+    return place < 0 ? undefined : this.record.valueAt(place);
   }
 
   all(): readonly Buffer[] {
-    const record = this.#record;
+    const { record } = this;
     const texts: Buffer[] = [];
     for (let place = 0; place < record.size; place += 1)
       texts.push(record.textAt(place), record.valueAt(place));

@@ -16,6 +16,7 @@ import { loaderOf, type Property } from './loading.ts';
 import { distanceAt, type Page } from './order.ts';
 import { expandedJsonOf, expandedReplyOf } from './replies.ts';
 import type { Content, SearchRequest } from './search-request.ts';
+import type { Packed } from '../../keyspace/packed.ts';
 
 const PROPERTIES_PER_STEP = 32;
 
@@ -54,11 +55,17 @@ export class AttributeReader {
     for (const style of styles) this.#styles.set(style.name, style);
   }
 
-  /** Names and values in turn, which are valid until the caller yields. */
-  *read(row: number, place: number): Work<readonly Reply[]> {
+  /** The document's record, if the reply shows exactly the fields in that record. This is the fast path for hashes. */
+  verbatimRecordOf(document: SearchDocument): Packed | undefined {
+    const isVerbatim = this.#isWhole && this.#omitted.length === 0 && this.#styles.size === 0;
+    return isVerbatim && document.kind === 'HASH' ? document.record : undefined;
+  }
+
+  /** Returns alternating names and values, which are valid until the caller yields. `opened` is the row's document. */
+  *read(opened: SearchDocument, row: number, place: number): Work<readonly Reply[]> {
     const { snapshot, matches, request } = this.#found;
     const list: Reply[] = [];
-    let document = snapshot.documentOf(row);
+    let document = opened;
     let count = 0;
     let weight = 0;
     for (const attribute of this.#attributes) {

@@ -5,7 +5,6 @@
 import { noteProgress } from '../../../common/progress.ts';
 import {
   Double,
-  Encoded,
   Failure,
   Listing,
   type ListingWriter,
@@ -15,17 +14,19 @@ import {
   Simple,
 } from '../../../common/reply.ts';
 import { flat } from '../../../common/util/add-to.ts';
-import { bytesOfText, roomFor } from '../../../common/util/short-copy.ts';
+import { bytesOfText } from '../../../common/util/short-copy.ts';
 import { replyTooLarge } from '../../commands/reply-size.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
 import { general } from '../../lua/numbers.ts';
-import { decodeReply, REPLY_BYTES_MAX } from '../../protocol/scanner.ts';
-import { bulkBytes, headerBytes, putCount, putWord, weightOf } from '../../protocol/writer.ts';
+import { REPLY_BYTES_MAX } from '../../protocol/scanner.ts';
+import { weightOf } from '../../protocol/writer.ts';
 import * as nodes from '../../types/json/document/node.ts';
 import { unquoted } from '../../types/json/text/strings.ts';
 import { isArray, MultiValue, replyOf, singleOf, type Value } from '../expressions/value.ts';
 import type { MemoryAccount } from '../memory.ts';
 import { valueOf } from './loading.ts';
+import { type EncodedPairs, encodeHash, encodeStrings } from './encoded-pairs.ts';
+import type { Packed } from '../../keyspace/packed.ts';
 
 /** The heap size of one object in a reply. This also covers the object's framing or name in RESP3. */
 const OBJECT_BYTES = 128;
@@ -71,15 +72,18 @@ export class ResultList {
   add(head: readonly Reply[], attributes: readonly Reply[] | undefined): void {
     const isEncodable = attributes?.every((reply) => Buffer.isBuffer(reply)) === true;
     const objects = 2 + head.length + (isEncodable ? 0 : (attributes?.length ?? 0));
-    const weight = objects * OBJECT_BYTES + weightOf(head) + weightOf(attributes);
-    if (this.#weight + weight > REPLY_BYTES_MAX) throw new Refusal(replyTooLarge);
-    this.#memory.take(weight);
-    this.#weight += weight;
-    this.#elements += head.length + Number(attributes !== undefined);
-    this.#results.push({
+    this.#charge(objects * OBJECT_BYTES + weightOf(head) + weightOf(attributes));
+    this.#push({
       head,
-      attributes: isEncodable ? new EncodedPairs(attributes) : attributes && pairsOf(attributes),
+      attributes: isEncodable ? encodeStrings(attributes) : attributes && pairsOf(attributes),
     });
+  }
+
+  /** Adds a result whose attributes are all fields of a hash. */
+  addHash(head: readonly Reply[], record: Packed): void {
+    const attributes = encodeHash(record);
+    this.#charge((2 + head.length) * OBJECT_BYTES + weightOf(head) + attributes.bytes.length);
+    this.#push({ head, attributes });
   }
 
   reply({ total, warnings, isExpanded }: Envelope): PerProtocol {
@@ -91,6 +95,17 @@ export class ResultList {
       ['warning', warnings.map((warning) => new Simple(warning))],
     ]);
     return new PerProtocol(isExpanded ? NEEDS_RESP3 : this.#flatList(total), resp3);
+  }
+
+  #charge(weight: number): void {
+    if (this.#weight + weight > REPLY_BYTES_MAX) throw new Refusal(replyTooLarge);
+    this.#memory.take(weight);
+    this.#weight += weight;
+  }
+
+  #push(result: Result): void {
+    this.#elements += result.head.length + Number(result.attributes !== undefined);
+    this.#results.push(result);
   }
 
   #flatList(total: number): Listing {
@@ -137,35 +152,6 @@ export class ResultList {
   }
 }
 
-/** Bulk strings are the same in both protocols, so only the header before them differs. */
-class EncodedPairs {
-  readonly #bytes: Buffer;
-  readonly #count: number;
-
-  constructor(strings: readonly Buffer[]) {
-    this.#bytes = roomFor(
-      strings.reduce((sum, { length }) => sum + bulkBytes(length), headerBytes(strings.length)),
-    );
-    let at = putCount(this.#bytes, 0, strings.length);
-    for (const string of strings) {
-      noteProgress();
-      at = putWord(this.#bytes, at, string);
-    }
-    this.#count = strings.length;
-  }
-
-  writeTo(writer: ListingWriter, protocol: 2 | 3): void {
-    if (protocol === 3) writer.writeHeader('%', this.#count / 2);
-    const bytes = protocol === 3 ? this.#bytes.subarray(headerBytes(this.#count)) : this.#bytes;
-    writer.write(new Encoded(bytes, protocol, () => undefined), protocol);
-  }
-
-  decoded(): Pairs {
-    // The constructor has encoded an array.
-    return pairsOf(decodeReply(this.#bytes) as readonly Reply[]);
-  }
-}
-
 function writeAttributes(writer: ListingWriter, attributes: EncodedPairs | Pairs, protocol: 2 | 3): void {
   if (attributes instanceof Pairs) writer.write(attributes, protocol);
   else attributes.writeTo(writer, protocol);
@@ -174,7 +160,7 @@ function writeAttributes(writer: ListingWriter, attributes: EncodedPairs | Pairs
 function partsOf({ head, attributes }: Result): readonly Reply[] {
   noteProgress();
   if (attributes === undefined) return head;
-  return [...head, attributes instanceof Pairs ? attributes : attributes.decoded()];
+  return [...head, attributes instanceof Pairs ? attributes : pairsOf(attributes.decoded())];
 }
 
 /** Every other element is a name, which is a Buffer. */

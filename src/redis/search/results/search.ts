@@ -53,7 +53,13 @@ function* resultsOf(found: Found): Work<ResultList> {
   for (const place of page.places) {
     const row = matches.rows[place] ?? 0;
     const head = parts.map(({ replyOf }) => replyOf(found, row, place));
-    results.add(head, reader && (yield* reader.read(row, place)));
+    if (reader === undefined) results.add(head, undefined);
+    else {
+      const document = snapshot.documentOf(row);
+      const record = reader.verbatimRecordOf(document);
+      if (record === undefined) results.add(head, yield* reader.read(document, row, place));
+      else results.addHash(head, record);
+    }
     if (results.weight < stepEnd) continue;
     stepEnd = results.weight + WEIGHT_PER_STEP;
     yield;

@@ -2,12 +2,12 @@
  * Gives texts dense ids, and keeps them in byte order, outside the JavaScript heap.
  *
  * The ids are in sorted pages, where a binary search finds any text. A hash table in front of them is only a cache. So the table
- * grows by starting empty, without a pause, and texts that are made to collide cost no more than a search.
+ * grows without rehashing, and texts that are made to collide cost no more than a search.
  */
 import { finalise, fnv1aOfBytes } from '../../../common/util/hash.ts';
-import { bytesOfText } from '../../../common/util/short-copy.ts';
+import { bytesOfText, type Part } from '../../../common/util/short-copy.ts';
 import type { MemoryAccount } from '../memory.ts';
-import { type Part, Texts } from './texts.ts';
+import { Texts } from './texts.ts';
 
 const PAGE_LENGTH = 512;
 const ID_BYTES = 4;
@@ -95,7 +95,7 @@ export class Dictionary {
 
   /** The id of a text, or the place for it. */
   #find(part: Part): number | Place {
-    const slot = finalise(fnv1aOfBytes(part.bytes, part.from, part.to)) & (this.#cache.length - 1);
+    const slot = this.#slotOf(part);
     const cached = (this.#cache[slot] ?? 0) - 1;
     if (cached >= 0 && this.#texts.compare(cached, part, 0) === 0) return cached;
     const place = this.#placeOf(part);
@@ -142,11 +142,22 @@ export class Dictionary {
     page.ids[place.at] = id;
     page.length += 1;
     if (page.length === PAGE_LENGTH) this.#split(page, place.page);
-    if (4 * id >= this.#cache.length && this.#cache.length < CACHE_LENGTH_MAX) {
-      this.#memory.take(this.#cache.byteLength);
-      this.#cache = new Uint32Array(2 * this.#cache.length);
-    }
+    if (4 * id >= this.#cache.length && this.#cache.length < CACHE_LENGTH_MAX) this.#growCache();
+    this.#cache[this.#slotOf(part)] = id + 1;
     return id;
+  }
+
+  #slotOf({ bytes, from, to }: Part): number {
+    return finalise(fnv1aOfBytes(bytes, from, to)) & (this.#cache.length - 1);
+  }
+
+  /** A text's slot gains one bit of its hash, so the text is still found if both halves are copies of the old table. */
+  #growCache(): void {
+    const old = this.#cache;
+    this.#memory.take(old.byteLength);
+    this.#cache = new Uint32Array(2 * old.length);
+    this.#cache.set(old);
+    this.#cache.set(old, old.length);
   }
 
   #split(page: Page, index: number): void {

@@ -1,17 +1,11 @@
 /** Numbered texts outside the JavaScript heap. A text never moves, so growing copies none. */
 import { EMPTY } from '../../../common/util/empty.ts';
-import { putPart } from '../../../common/util/short-copy.ts';
+import { putPart, type Part } from '../../../common/util/short-copy.ts';
 import type { MemoryAccount } from '../memory.ts';
 import { Extents } from './extents.ts';
 
 const CHUNK_BYTES_MIN = 256;
 const CHUNK_BYTES_MAX = 1 << 20;
-
-export interface Part {
-  readonly bytes: Buffer;
-  readonly from: number;
-  readonly to: number;
-}
 
 export class Texts {
   size = 0;
