@@ -1,5 +1,5 @@
 /**
- * Splits the commands of an append-only file. It is stricter than the parser for clients, which takes any line for a command.
+ * Splits an append-only file into commands. Unlike the parser for clients, it does not accept inline commands.
  *
  *     #TS:1700000000 ⏎    *2 ⏎ $3 ⏎ DEL ⏎ $1 ⏎ k ⏎    …
  *
@@ -26,7 +26,7 @@ const LF = 0x0a;
 /** The maximum length of an annotation line, as in Redis. */
 const LINE_BYTES_MAX = 1_024;
 
-/** No server takes a larger command. */
+/** The size limit for one command. No server accepts a larger command. */
 const COMMAND_BYTES_MAX = 2 * STRING_BYTES_MAX;
 
 export const damagedAt = (offset: number, why: string): DumpError =>
@@ -45,18 +45,18 @@ export class CommandSplitter {
   #args: Buffer[] = [];
   #missing = 0;
 
-  /** `offset`: where the commands begin. */
+  /** `offset` is the file offset of the first command. */
   constructor(offset: number) {
     this.#base = offset;
     this.#start = offset;
   }
 
-  /** The offset behind the last whole command or annotation. */
+  /** The file offset just after the last complete command or annotation. */
   get whole(): number {
     return this.#start;
   }
 
-  /** The chunk must never be written over. @throws DumpError */
+  /** Yields the commands that this chunk completes. The caller must not reuse the chunk's memory. @throws DumpError */
   *push(chunk: Buffer): Generator<LoggedCommand> {
     this.#held.push(chunk);
     this.#lacking -= chunk.length;

@@ -1,9 +1,9 @@
 /**
- * Reads the manifest of an append-only directory, as Redis 7.0 and later write it. Further pairs of words in a line are passed over.
+ * Reads the manifest of a multi-part AOF (Redis 7.0 and later). Unknown name-value pairs in a line are ignored.
  *
- *     file appendonly.aof.2.base.rdb seq 2 type b      the base, one at most
- *     file appendonly.aof.1.incr.aof seq 1 type h      history: the base has replaced it
- *     file appendonly.aof.2.incr.aof seq 2 type i      commands since, in this order
+ *     file appendonly.aof.2.base.rdb seq 2 type b      the base file (at most one)
+ *     file appendonly.aof.1.incr.aof seq 1 type h      history: an old file, superseded by the base
+ *     file appendonly.aof.2.incr.aof seq 2 type i      incremental: commands after the base, loaded in this order
  */
 import { DumpError } from '../rdb/dump-error.ts';
 import { splitInline } from '../protocol/inline.ts';
@@ -17,7 +17,7 @@ interface Line {
 /**
  * The names of the files to load, in order. `text` is the manifest, with one character per byte.
  *
- * @throws DumpError if Redis would refuse it.
+ * @throws DumpError if Redis would reject the manifest.
  */
 export function partsIn(text: string): readonly string[] {
   if (text === '') throw new DumpError('is empty');

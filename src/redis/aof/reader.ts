@@ -34,7 +34,7 @@ export class AofReader {
     else if (this.#dump !== undefined) yield* this.#preamble(this.#dump, chunk, before);
   }
 
-  /** `before`: the offset of the chunk. */
+  /** Reads a chunk of the RDB preamble, and any commands after its end. `before` is the chunk's file offset. */
   *#preamble(dump: DumpReader, chunk: Buffer, before: number): Generator<AofItem> {
     yield* this.#recordsIn(dump, chunk);
     const { length } = dump;
@@ -51,7 +51,7 @@ export class AofReader {
   /**
    * Returns the valid length of the file, which excludes a truncated last command or transaction.
    *
-   * @throws DumpError if the dump is not whole.
+   * @throws DumpError if the RDB preamble is incomplete or corrupt.
    */
   end(): number {
     this.#dump?.end();

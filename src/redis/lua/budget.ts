@@ -2,7 +2,7 @@
  * The time and memory that a script may still use. The caller creates the budget, and may share it among several
  * scripts.
  *
- *     work ─► steps ─► every few thousand: `isOver`, which looks at a clock ─► Exhausted
+ *     work ─► counted in steps ─► every few thousand steps, `isOver` checks a clock ─► Exhausted
  *
  * A step is a call, a loop iteration, or copying some tens of bytes: a fraction of a microsecond. So the clock is
  * checked often, whatever the script does. Memory is counted when it is allocated. The count ignores garbage
@@ -29,7 +29,7 @@ export interface Limits {
   readonly moreBytes?: (() => number) | undefined;
   /** The maximum length of a string. */
   readonly stringBytes: number;
-  /** Whether the time is over. */
+  /** Whether the time limit has been reached. */
   readonly isOver: () => boolean;
   readonly stepsBetweenLooks?: number;
 }

@@ -33,7 +33,7 @@ import {
 } from './values.ts';
 
 const missing: LuaFunction = (run, _table, name) => {
-  // The error names the place of the script, not of this function.
+  // Make the error report the script's source position, rather than this built-in function.
   run.site = { ...run.site, isInside: false };
   return fail(run, `Script attempted to access nonexistent global variable '${textOf(name) ?? '?'}'`);
 };
@@ -73,7 +73,7 @@ const common = tableOf(fixed);
 common.meta = meta;
 shared(common);
 
-/** The table `_G` of a run. Few scripts look at it. */
+/** The `_G` table of one script execution. It is built lazily, because few scripts use it. */
 function tableOfGlobals(run: Run): Table {
   if (run.globals !== undefined) return run.globals;
   const table = tableOf({ ...fixed, KEYS: run.keys, ARGV: run.args });
@@ -122,7 +122,7 @@ const LOADED_BYTES_MAX = 32 * 1024;
 const COMPILED_BYTES_A_BYTE = 50;
 const COMPILED_STEPS_A_BYTE = 5;
 
-/** How Lua names a text in errors: by its first line, if it has no name. */
+/** The name of a loaded chunk in error messages. As in Lua, an unnamed chunk is identified by its first line. */
 function chunkOf(source: string): Chunk {
   if (/^[=@]/.test(source)) return { name: source.slice(1, 60), source };
   const [line = ''] = source.split(/[\r\n]/, 1);
@@ -143,7 +143,7 @@ function loaded(run: Run, text: string, name: string): Result {
   }
 }
 
-/** `load` asks a function for the parts of the text. */
+/** Lua's `load`, which calls a reader function repeatedly to get the source text. */
 function load(run: Run, args: readonly Value[]): Result {
   const next = functionAt(run, args, 1);
   const parts: string[] = [];

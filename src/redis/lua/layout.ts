@@ -6,20 +6,21 @@
  * node in the hash part: the largest power of two of which more than half is used. A key that is set to nil keeps its
  * node, until another key with the same main position takes it. So the model tracks every node.
  *
- * Lua places tables and functions by their addresses. With such keys the size is one that Lua might have chosen.
+ * Lua hashes table and function keys by their addresses, which the model cannot reproduce. With such keys, the array
+ * size is plausible, but may differ from a given Lua run.
  */
 import { finalise } from '../../common/util/hash.ts';
 import type { Budget } from './budget.ts';
 
-/** The array part has at most 2 to the power of this many places. */
+/** The array part has at most 2^BITS_MAX slots. */
 const BITS_MAX = 26;
 
 const NO_NODE = -1;
 
-/** Examining this many nodes or array slots costs one step. */
+/** Examining this many nodes or array slots costs one step of the script's budget. */
 const LOOKS_A_STEP = 4;
 
-/** The exponent of the smallest power of two that is not below this. */
+/** ceil(log2(count)) */
 const bitsOf = (count: number): number => 32 - Math.clz32(count - 1);
 
 /** The size of an array or hash part that has grown to hold `count` keys. */
@@ -42,7 +43,7 @@ type Index = number & { readonly isIndex: true };
 export const isIndex = (key: unknown, max: number): key is Index =>
   typeof key === 'number' && key >= 1 && key <= max && Number.isInteger(key);
 
-/** The length of a table with gaps. `has`: whether there is a value at this key. */
+/** Computes `#t` for a table with gaps, by Lua's binary search. `has` returns whether a key has a non-nil value. */
 export function borderOf(arraySize: number, has: (key: number) => boolean): number {
   let there = 0;
   let gone = arraySize;
@@ -76,8 +77,8 @@ function hashOfNumber(value: number): number {
 }
 
 /**
- * The most bytes of a string that are hashed, evenly spread. With longer keys, the array size is only one that Lua
- * might have chosen.
+ * At most this many evenly spaced bytes of a string are hashed. Longer keys therefore hash differently than in Lua, and
+ * the array size is then plausible, but may differ from Lua's.
  */
 const HASHED_BYTES_MAX = 256;
 
@@ -102,12 +103,12 @@ function hashOfText(text: string): number {
 export class Layout {
   arraySize: number;
   readonly #has: (key: unknown) => boolean;
-  /** For each node its key, if it has ever had one, and the next node of its chain. */
+  /** For each hash node: its key (undefined if the node was never used), and the next node in its collision chain. */
   #keys: unknown[] = [];
   #next: number[] = [];
-  /** No node from this one on is free. */
+  /** All free nodes are below this index. */
   #free = 0;
-  /** Whether a node may be without a value. */
+  /** Whether any key has been set to nil since the last rehash. */
   #hasNil = false;
   #addresses: Map<unknown, number> | undefined;
 
@@ -162,7 +163,7 @@ export class Layout {
     return false;
   }
 
-  /** Returns false if no node is free. */
+  /** Inserts a key into the hash part. Returns false if no node is free. */
   #place(key: unknown, budget: Budget): boolean {
     const keys = this.#keys;
     const next = this.#next;
@@ -183,7 +184,7 @@ export class Layout {
       next[main] = free;
       return true;
     }
-    // The other key is not at its own main position, so it gives way.
+    // The colliding key is not in its own main position, so move it to the free node.
     while (next[before] !== main) before = this.#after(before, budget);
     next[before] = free;
     keys[free] = other;

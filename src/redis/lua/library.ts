@@ -4,8 +4,9 @@
  *
  *     functionsIn(text) ─► register_function … ─► functions ─► run({ keys, args, budget, call … }) ─► reply
  *
- * Each call has a run of its own. But what the library keeps in its local variables stays there, for all its functions.
- * Only when a call needs a coroutine that has been lost does the text run again, and make new variables.
+ * Each call has its own execution state, but the library's local variables persist, and are shared by its functions.
+ * The library's text runs again, which resets these variables, only if a call needs a coroutine that was lost when an
+ * earlier call was aborted.
  */
 import { invariant } from '../../common/invariant.ts';
 import { Failure } from '../../common/reply.ts';

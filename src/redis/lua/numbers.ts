@@ -1,6 +1,9 @@
-/** Numbers as C writes and reads them, since Lua leaves that to C: `%.14g`, `%.2f`, `strtod`. */
+/** Formats and parses numbers like the C functions that Lua relies on: `%.14g`, `%.2f`, `strtod`. */
 
-/** JavaScript rounds 0.5 up, C to the even digit. `write(n)` gives n digits more than are shown. */
+/**
+ * Formats a number, rounding ties to even as C does (JavaScript rounds them up). `write(n)` must format the number with
+ * n extra digits.
+ */
 function toEven(write: (more: number) => string): string {
   const shown = write(0);
   const digits = shown.replace(/e.*/, '').length;
@@ -39,7 +42,7 @@ export function fixed(value: number, digits: number): string {
 const isShort = (value: number): boolean =>
   Number.isInteger(value) && Math.abs(value) < 1e14 && !Object.is(value, -0);
 
-/** `%.{digits}g`: Lua shows numbers with 14. `isWhole` keeps the zeros at the end, as `%#g` does. */
+/** `%.{digits}g`. Lua's default is 14 digits. `isWhole` keeps trailing zeros, as `%#g` does. */
 export function general(value: number, digits: number, isWhole = false): string {
   if (!Number.isFinite(value)) return infinite(value);
   if (!isWhole && digits >= 14 && isShort(value)) return String(value);
@@ -50,7 +53,7 @@ export function general(value: number, digits: number, isWhole = false): string 
   return `${trimmed(mantissa)}e${power < 0 ? '-' : '+'}${String(Math.abs(power)).padStart(2, '0')}`;
 }
 
-/** Redis writes whole numbers up to this one with all their digits. */
+/** The largest integer that Redis always prints in full, without an exponent. */
 const WHOLE_MAX = 2 ** 62;
 
 /**
@@ -79,7 +82,7 @@ const NUMERAL =
  */
 const NUMERAL_BYTES_MAX = 1_100;
 
-/** What a text means as a number, or nothing. */
+/** Parses a string as a Lua number. Returns undefined if it is not a number. */
 export function numberIn(text: string): number | undefined {
   if (text.length > NUMERAL_BYTES_MAX) return undefined;
   const found = NUMERAL.exec(text);

@@ -45,7 +45,7 @@ export function callableOf(run: Run, callee: Value, what?: string): LuaFunction 
   return (same, ...args) => applied(same, handler, [callee, ...args]);
 }
 
-/** This many arguments take as much stack as one level of the syntax tree. */
+/** This many arguments count as one level of JavaScript stack usage (`Run.levels`). */
 const ARGUMENTS_A_LEVEL = 16;
 
 /** Calls a function with any number of arguments. */
@@ -57,7 +57,7 @@ export function applied(run: Run, called: LuaFunction, args: readonly Value[]): 
   return result;
 }
 
-/** The stack levels that built-in code takes between one Lua function and the next. */
+/** The stack usage of a built-in function that calls back into Lua, in the units of `Run.levels`. */
 const LEVELS_BETWEEN = 10;
 
 /** Calls a Lua value from a built-in function. */
@@ -95,7 +95,7 @@ export function index(run: Run, object: Value, key: Value, what?: string): Value
   return fail(run, 'loop in gettable');
 }
 
-/** A field of a table, and how errors name the table. */
+/** A field of a table. `what` describes the table for error messages. */
 export interface Field {
   readonly object: Value;
   readonly key: Value;
@@ -138,7 +138,7 @@ const EVENTS = {
   '^': '__pow',
 } as const;
 
-/** The operands of an operator, with their names. */
+/** The operands of a binary operator. `whats` describes them for error messages. */
 export interface Pair {
   readonly left: Value;
   readonly right: Value;

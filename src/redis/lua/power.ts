@@ -1,8 +1,8 @@
 /**
- * `pow` of C. The result is the nearest number to the true power, as glibc gives it in all but very close cases.
+ * C's `pow`. The result is correctly rounded, and so matches glibc except in rare cases that are very close to a tie.
  *
- * JavaScript's `**` is less exact, and differs between versions of Node: `10 ** -4` is not always 0.0001. Here only the four
- * basic operations are used, on pairs of numbers whose sum has some 100 bits (Dekker, 1971).
+ * JavaScript's `**` is less exact, and differs between versions of Node: `10 ** -4` is not always 0.0001. This file
+ * uses only basic arithmetic, on pairs of doubles that together have about 100 bits of precision (Dekker, 1971).
  */
 import { noteProgress } from '../../common/progress.ts';
 

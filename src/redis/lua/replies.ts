@@ -4,8 +4,8 @@
  *     reply   5   "x"   OK          error        null            [1, 2]
  *     value   5   'x'   {ok='OK'}   {err='…'}    false, or nil   {1, 2}
  *
- * With `redis.setresp(3)` a script also sees maps, sets and doubles, as `{map=…}`, `{set=…}` and `{double=…}`. With that
- * setting it also returns booleans, which a client of RESP2 gets as 1 and 0.
+ * After `redis.setresp(3)`, a script also sees maps, sets and doubles, as `{map=…}`, `{set=…}` and `{double=…}`. It can
+ * then return booleans, too, which a RESP2 client receives as 1 and 0.
  */
 import { bytesOfText } from '../../common/util/short-copy.ts';
 import { flat } from '../../common/util/add-to.ts';
@@ -37,7 +37,7 @@ export function statusTable(text: string): Table {
   return table;
 }
 
-/** Nested replies take some of the stack. */
+/** The JavaScript stack usage of each nested reply, in the units of `Run.levels`. */
 const LEVELS_A_REPLY = 3;
 
 /** Converts a Unicode string to a Lua string, which has one character for each UTF-8 byte. */
@@ -100,27 +100,27 @@ function valueOfPairs(run: Run, { entries, isNested }: Pairs): Table {
 }
 
 /**
- * The maximum length of a status or error line. A gateway treats a line above 64 KiB as a broken link, and each byte
- * that is not valid UTF-8 grows to three.
+ * The maximum length of a status or error line. A gateway (proxy) treats a line above 64 KiB as a broken connection,
+ * and each byte that is not valid UTF-8 becomes a three-byte replacement character.
  */
 const LINE_CHARACTERS_MAX = 21_000;
 
-/** Line breaks would end a simple reply. */
+/** Prepares a status or error line: truncates it, and replaces line breaks, which would end the reply early. */
 const line = (text: string): string =>
   Buffer.from(text.slice(0, LINE_CHARACTERS_MAX).replace(/[\r\n]/g, ' '), 'latin1').toString('utf8');
 
 export const failureOf = (text: string): Failure => new Failure(line(text));
 
 /**
- * The maximum nesting of a script's reply. A server that forwards a deeper reply would reject it (`protocol/sign.ts`),
- * and a transaction adds a level. A table can also contain itself. At this depth, Redis's error text replaces the
- * table.
+ * The maximum nesting depth of a script's reply; a deeper table is replaced by Redis's error message. The limit stays
+ * within what a forwarding server accepts (`protocol/sign.ts`), even if a transaction adds a level. It also stops
+ * tables that contain themselves.
  */
 const DEPTH_MAX = 152;
 const EARLIER_DEPTH_MAX = 24;
 const tooDeep = new Failure('ERR reached lua stack limit');
 
-/** A type that only RESP3 has. */
+/** A reply of a type that only RESP3 has. RESP2 clients get `plain` instead. */
 const inThree = (encoded: string, plain: Reply): Encoded =>
   new Encoded(Buffer.from(`${encoded}\r\n`, 'latin1'), 3, () => plain);
 

@@ -1,15 +1,15 @@
 /**
- * Scripts of clients: Lua 5.1 with what Valkey 9.1 adds to it.
+ * Compiles and runs EVAL scripts: Lua 5.1 with the extensions of Valkey 9.1.
  *
  *     compile(text) ─► Script ─► run({ keys, args, budget, call … }) ─► redis.call ─► call ─► … ─► reply
  *
- * A compiled script never changes, so it can be kept and run any number of times. No run leaves anything for the next one.
- * The caller executes the commands that a script calls: this folder knows no commands, no stores and no clients.
- * `test/redis/lua/answers.json` has what a real Valkey answers.
+ * A compiled script is immutable, so it can be cached and run any number of times. Runs share no state. The caller
+ * executes the commands that a script calls: this folder knows nothing of commands, storage or clients.
+ * `test/redis/lua/answers.json` holds the replies of a real Valkey, for comparison.
  *
  * A compiled script takes some 40 bytes of memory for each byte of its text, so a script cache needs a limit.
  *
- * Left out on purpose: `cjson.new`.
+ * `cjson.new` is deliberately not implemented.
  * The fields of a table are iterated in insertion order, which differs from their order in Redis.
  */
 import { Failure } from '../../common/reply.ts';

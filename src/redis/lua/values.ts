@@ -1,10 +1,10 @@
 /**
- * The values of Lua, and the state of one run of a script.
+ * How Lua values are represented in JavaScript, and the state of one execution of a script (a run).
  *
- *     nil undefined · boolean · number, a double · string, one character for each byte · Table · function · Coroutine
+ *     nil: undefined · boolean · number: a double · string: one character per byte · Table · function · Coroutine
  *
- * Everything that a script can change is in its `Run`, or in tables that were made in this run. Tables that all scripts
- * share are read-only, and `Table.set` itself sees to it. So nothing passes from one script to the next.
+ * Everything that a script can change is in its `Run`, or in tables that were created in this run. Tables that all
+ * scripts share are read-only, which `Table.set` enforces. So no state leaks from one script to the next.
  */
 import { noteProgress } from '../../common/progress.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -17,7 +17,7 @@ export class Null {
   readonly kind = 'null';
 }
 
-/** The calls of a coroutine (`compiler/deep-calls.ts`). */
+/** The call stack of a coroutine (`compiler/deep-calls.ts`). */
 export interface Resumable {
   /** Whether the last `resume` has ended at a `yield`. */
   readonly hasYielded: boolean;
@@ -60,7 +60,7 @@ export class LuaError extends Error {
   }
 }
 
-/** A text that was compiled, as errors name it: `user_script:1:` and `on @user_script:1`. */
+/** The names of a compiled source text in error messages, as in `user_script:1:` and `on @user_script:1`. */
 export interface Chunk {
   readonly name: string;
   readonly source: string;
@@ -70,7 +70,7 @@ export interface Chunk {
 export interface Site {
   readonly chunk: Chunk;
   readonly line: number;
-  /** How the script names the function that it calls. */
+  /** The name by which the script calls the function, for error messages. */
   readonly name: string;
   readonly isMethod?: boolean;
   /** Set when a built-in function makes the call, so that an error has no source position. */
@@ -82,11 +82,14 @@ export const NOWHERE: Site = { chunk: { name: '?', source: '?' }, line: 0, name:
 
 /** The services that a script needs from the code that runs it. */
 export interface Host {
-  /** Runs a command of `redis.call`, and replies as to a client of this protocol. What it throws ends the script, and cannot be caught there. */
+  /**
+   * Runs a command for `redis.call`, and returns its reply in the given RESP version. An exception from this function
+   * ends the script; `pcall` cannot catch it.
+   */
   readonly call: (args: readonly Buffer[], protocol: 2 | 3) => Reply;
   /** Whether the script's user may run this command; `undefined` if there is no such command. */
   readonly mayCall: (args: readonly Buffer[]) => boolean | undefined;
-  /** A line for the server's log. The levels go from 0, for debugging, to 3, a warning. */
+  /** Writes a line to the server's log. `level` ranges from 0 (debug) to 3 (warning). */
   readonly log: (level: number, text: string) => void;
   /** The processor time so far, for `os.clock`. */
   readonly processorMs: () => number;
@@ -120,8 +123,8 @@ export interface Registered {
 
 /**
  * The maximum stack depth of a run, in levels of the syntax tree. Each level takes up to 180 bytes of Node's 984 KiB
- * stack. The rest is for the commands that a script calls: if these ran out of stack, they could leave something half
- * done.
+ * stack. The rest of the stack is reserved for the commands that a script calls, because a stack overflow inside a
+ * command could leave its work half done.
  */
 const LEVELS_MAX = 4_000;
 
@@ -132,16 +135,16 @@ export class Run {
   keys: Table | undefined;
   args: Table | undefined;
   readonly words = new Words();
-  /** The library `string`: what `("x"):rep(3)` looks in. */
+  /** The `string` library, in which method calls such as `("x"):rep(3)` are looked up. */
   readonly strings: Table;
   site: Site;
   /** The call site of the running function. */
   caller: Site;
   levels = 0;
-  /** Calls whose frames are not on the stack (`deep-calls.ts`), and the values that they hold. */
+  /** The number of call frames that are kept off the stack (`deep-calls.ts`), and the number of values in them. */
   deepCalls = 0;
   deepValues = 0;
-  /** The call that is handed over to an outer loop (`CALL` in `code.ts`). */
+  /** The function and arguments of a pending call, which an outer loop is about to make (`CALL` in `code.ts`). */
   callee: LuaFunction | undefined;
   given = NONE;
   /** The running coroutine, if any. */
@@ -202,17 +205,20 @@ const LAYOUT_BYTES = 128;
 const GAPS = -1;
 
 /**
- * V8 can tell very long strings of equal length apart only by comparing them. Keys above this length are charged for
- * that.
+ * String keys above this length cost extra to look up. V8 hashes very long strings by length only, so it must compare
+ * their contents.
  */
 const HASHED_BYTES_MAX = 8_192;
 
 export class Table {
-  /** The values of 1, 2, 3 …, with gaps where they were removed. The key after the last one is never among the fields. */
+  /**
+   * The values for the keys 1, 2, 3 …; a removed value leaves a gap. The key `items.length + 1` never has a value in
+   * `#fields`.
+   */
   readonly items: Value[];
   /**
-   * The index of each other key in `#names` and `#fields`. Removed keys stay, so that an iteration can continue from
-   * them.
+   * Maps each key that is not in `items` to its index in `#names` and `#fields`. Removed keys stay, so that an
+   * iteration can continue from them.
    */
   #places: Map<Value, number> | undefined;
   #names: Value[] = [];
@@ -271,7 +277,7 @@ export class Table {
     else this.#dense = key === this.#dense + 1 ? key : GAPS;
   }
 
-  /** Sets a field without checks or charges. Only for built-in tables, before a script sees them. */
+  /** Sets a field without checks, and without charging the budget. Only for built-in tables that no script has seen. */
   define(name: string, value: Value): void {
     this.#put(name, value);
   }
@@ -334,7 +340,7 @@ export class Table {
     }
   }
 
-  /** Moves what follows the last item from the fields to the items. */
+  /** After an append, moves the values of the directly following integer keys from `#fields` to `items`. */
   #gather(): void {
     for (;;) {
       noteProgress();
@@ -358,7 +364,7 @@ export class Table {
     return borderOf(this.#arraySize, (key) => this.get(key) !== undefined);
   }
 
-  /** Where the search for the key after this one begins, or -1 if there is no such key. */
+  /** The iteration position after `key`, to be passed to `entryFrom`. Returns -1 if `key` is not in the table. */
   placeAfter(key: Value): number {
     if (key === undefined) return 0;
     const { items } = this;
@@ -367,7 +373,7 @@ export class Table {
     return place === undefined ? -1 : items.length + place + 1;
   }
 
-  /** The next key that has a value, and its value. */
+  /** The first key-value pair with a non-nil value, starting at iteration position `from`. */
   entryFrom(run: Run, from: number): readonly [Value, Value] | undefined {
     const { items } = this;
     const end = items.length + this.#names.length;

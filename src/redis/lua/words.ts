@@ -1,13 +1,13 @@
 /**
- * Converts Lua strings to command arguments and back. That is much of what a short script costs. Scripts often pass on
- * their own keys and arguments, so the original buffers of these are reused.
+ * Converts Lua strings to command arguments and back. This conversion is a large part of a short script's run time.
+ * Scripts often pass their `KEYS` and `ARGV` on to commands, so the original buffers are reused for those strings.
  */
 import { noteProgress } from '../../common/progress.ts';
 import { bytesOfText } from '../../common/util/short-copy.ts';
 
 /**
- * The number of a script's keys and arguments whose buffers are remembered. Searching more would cost as much as it
- * saves.
+ * The maximum number of keys and arguments whose buffers are remembered. Searching a longer list would take as long as
+ * converting the string.
  */
 export const KNOWN_MAX = 16;
 

@@ -1,21 +1,21 @@
 /**
- * The bytes of a dump as they arrive, with their offset and checksum.
+ * The input buffer for parsing an RDB dump chunk by chunk. It tracks the offset and the checksum.
  *
- * Readers are generators that pause when they have consumed everything, and continue after the next `push`. So memory
- * use is limited to what is taken at once.
+ * Readers are generators that pause when they have consumed the current chunk, and continue after the next `push`. So
+ * memory use is bounded by the largest single read.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Crc64 } from './crc64.ts';
 
-/** Reads something, and pauses while bytes are missing. */
+/** A parser that yields whenever it needs more input. */
 export type Reading<Result> = Generator<undefined, Result, undefined>;
 
 export class Arrivals {
   /** The length of the longest string skipped since the caller last set this to 0. */
   longestSkipped = 0;
   #chunk = EMPTY;
-  /** What was taken of the chunk, and how far the checksum goes. */
+  /** How many bytes of the current chunk have been consumed, and how many have been added to the checksum. */
   #taken = 0;
   #summed = 0;
   /** The length of all chunks before this one. */
@@ -31,7 +31,7 @@ export class Arrivals {
     this.#summed = 0;
   }
 
-  /** The number of bytes that were taken. */
+  /** The offset in the dump: the total number of bytes consumed. */
   get place(): number {
     return this.#before + this.#taken;
   }
@@ -46,7 +46,7 @@ export class Arrivals {
     return this.#checksum.bytes;
   }
 
-  /** What has come, and was not taken. */
+  /** The unconsumed part of the current chunk. */
   get rest(): Buffer {
     return this.#chunk.subarray(this.#taken);
   }
@@ -63,7 +63,7 @@ export class Arrivals {
     return this.#chunk[this.#taken - 1] as number; // The loop has waited for a byte.
   }
 
-  /** The bytes may share their memory with the chunk. The caller limits their number. */
+  /** Consumes `count` bytes; the caller must bound `count`. The result may share memory with the chunk. */
   *take(count: number): Reading<Buffer> {
     const pieces: Buffer[] = [];
     for (let missing = count; missing > 0;) {

@@ -1,5 +1,5 @@
 /**
- * The checksum at the end of a Redis dump: CRC-64 with the polynomial of Jones, least significant bit first, from zero.
+ * The checksum at the end of a Redis dump: CRC-64 with the Jones polynomial, reflected, with an initial value of zero.
  *
  * JavaScript numbers cannot hold 64 bits, so the checksum is kept in two halves. Eight tables process eight bytes at a
  * time.
@@ -35,7 +35,7 @@ for (let entry = 256; entry < 256 * TABLES; entry += 1) {
   low[entry] = at(low, l & 0xff) ^ ((l >>> 8) | (h << 24));
 }
 
-/** Every index is within the tables. */
+/** Reads a table entry without a bounds check, since all callers pass valid indices. */
 function at(table: Uint32Array, index: number): number {
   return table[index] as number;
 }
@@ -45,8 +45,8 @@ export class Crc64 {
   #low = 0;
 
   /**
-   * Corrects the checksum as if `after` had been summed instead of `before`, with `followed` bytes since. This works
-   * because the CRCs of equally long inputs combine by XOR.
+   * Updates the checksum after earlier input has been overwritten: the bytes `before`, which end `followed` bytes back,
+   * become `after`. This works because the CRCs of equally long inputs combine by XOR.
    */
   replace(before: Buffer, after: Buffer, followed: number): void {
     const change = new Crc64().update(Buffer.from(before.map((byte, index) => byte ^ (after[index] ?? 0))));

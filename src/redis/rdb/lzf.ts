@@ -1,7 +1,8 @@
 /**
- * Expands strings that Redis has compressed with LZF, and compresses long runs of one byte. A compressed string is a row of steps, each with a head of one byte:
+ * Decompresses Redis's LZF strings, and compresses long runs of one byte. A compressed string is a sequence of
+ * instructions, each of which starts with a control byte:
  *
- *     000nnnnn                    n + 1 bytes follow as they are
+ *     000nnnnn                    n + 1 literal bytes follow
  *     nnnooooo oooooooo           repeat n + 2 bytes from o + 1 bytes before
  *     111ooooo nnnnnnnn oooooooo  repeat n + 9 bytes from o + 1 bytes before
  *
@@ -15,14 +16,14 @@ import { SLICE_BYTES } from '../../common/util/slices.ts';
 const PLAIN_MAX = 0x1f;
 const LONG = 7;
 
-/** The shortest and longest repeat of the three-byte step. */
+/** The shortest and longest repeat that the three-byte instruction can encode. */
 const RUN_MIN = 9;
 const RUN_MAX = 264;
 
 /** Up to this length, a loop copies faster than a native call. */
 const LOOP_BYTES_MAX = 32;
 
-/** Undefined if these bytes do not expand to exactly this length. */
+/** Decompresses `packed`. Returns undefined if it is invalid, or if the result is not exactly `length` bytes long. */
 export function expanded(packed: Buffer, length: number): Buffer | undefined {
   return expandedInto(isZeroed(length) ? allocate(length) : roomFor(length), packed);
 }
@@ -66,14 +67,14 @@ function repeat(room: Buffer, start: number, to: number, count: number): void {
   else if (room[start] !== 0 || !isZeroed(room.length)) room.fill(byteAt(room, start), to, to + count);
 }
 
-/** Compresses a string whose runs the caller knows. */
+/** A simple LZF compressor. It does not search for repeats: the caller adds literal bytes and runs of one byte. */
 export class RunPacker {
   readonly #room: Buffer;
   #at = 0;
 
   /**
-   * `length` is that of the whole string, whose parts must average a kilobyte or more. The system commits only the
-   * memory that is used.
+   * `length` is the uncompressed length. The buffer suffices only if the added parts average a kilobyte or more. The
+   * operating system commits only the memory that is used.
    */
   constructor(length: number) {
     this.#room = allocate(length + (length >> 4) + RUN_MAX);
@@ -99,7 +100,7 @@ export class RunPacker {
     if (left > RUN_MIN) {
       this.addPlain(Buffer.of(byte));
       for (left -= 1; left >= RUN_MIN; left -= Math.min(left, RUN_MAX), this.#at += 3) {
-        // The third byte is zero already: it repeats from one byte before.
+        // The third byte, the offset, is already zero, which means "repeat the previous byte".
         room[this.#at] = LONG << 5;
         room[this.#at + 1] = Math.min(left, RUN_MAX) - RUN_MIN;
       }

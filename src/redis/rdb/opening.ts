@@ -1,6 +1,6 @@
 /**
- * The first bytes of a dump: `REDIS` and the format version in four digits, or `VALKEY` and three. Other first bytes
- * often tell what the file is instead.
+ * The header of an RDB dump: `REDIS` and a four-digit format version, or `VALKEY` and a three-digit one. If a file
+ * starts differently, the error says what kind of file it appears to be.
  */
 import { damaged, DumpError } from './dump-error.ts';
 
@@ -19,8 +19,9 @@ export interface Format {
 const NAMES: Readonly<Record<Family, string>> = { redis: 'REDIS', valkey: 'VALKEY' };
 
 /**
- * Redis 5 to 6.2 and Piazza write 9, Redis 7.0 and Piazza with functions 10, Redis 7.2 and Valkey 8 write 11, Redis 7.4 to 8.4 write
- * 12, 8.6 writes 13, and 8.8 writes 14. Of 15, which 8.10 writes, the hashes are known here. Valkey 9 goes on with 80.
+ * RDB format versions. Redis 5 to 6.2 write 9, Redis 7.0 writes 10, Redis 7.2 and Valkey 8 write 11, Redis 7.4 to 8.4
+ * write 12, 8.6 writes 13, and 8.8 writes 14. Redis 8.10 writes 15, whose new hash encodings we can read. Valkey 9
+ * writes 80. Piazza writes 9 by default, and 10 if there are functions.
  */
 export const VERSIONS = {
   firstWithChecksum: 5,
@@ -43,14 +44,14 @@ export function openingOf(version: number): Buffer {
 }
 
 /**
- * Whether the format is newer than we know, and so may have unknown types. Known types are read as usual: no format has
- * ever changed one.
+ * Whether the format is newer than those we know, and so may have unknown types. Known types are read as usual, because
+ * no new version has ever changed an existing type's encoding.
  */
 export const isLater = ({ family, version }: Format): boolean => version > VERSIONS[family];
 
 const unpackFirst = (name: string): string => `is compressed with ${name}: unpack it first`;
 
-/** What other files begin with, each byte as a character. */
+/** The signatures of other file formats (matched as Latin-1), each with its error message. */
 const OTHERS: readonly (readonly [RegExp, string])[] = [
   [/^VCS/, 'is compressed as a whole by Valkey: save it again after CONFIG SET rdbcompression yes'],
   [/^\x1f\x8b/, unpackFirst('gzip')],
@@ -67,10 +68,7 @@ const OTHERS: readonly (readonly [RegExp, string])[] = [
   [/^(\xff\xfe|\xfe\xff|\xef\xbb\xbf|[\t\n\r\x20-\x7e]+$)/, 'is text, and no dump of Redis'],
 ];
 
-/**
- * Parses the opening, and throws if no dump begins like this. Pass fewer than `OPENING_BYTES` only if the file is that
- * short.
- */
+/** Parses the header, and throws if it is invalid. Pass fewer than `OPENING_BYTES` only if the file is that short. */
 export function formatIn(bytes: Buffer): Format {
   const text = bytes.toString('latin1');
   if (text === '') throw new DumpError('is empty');

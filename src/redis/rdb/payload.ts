@@ -1,5 +1,5 @@
 /**
- * What DUMP answers, and RESTORE takes: one value, as it stands in a dump.
+ * The payload that DUMP returns and RESTORE accepts: one value in its RDB encoding.
  *
  *     [metadata of modules] │ u8 type │ value │ u16 version of the format │ CRC-64 of all that comes before
  */
@@ -37,7 +37,7 @@ export function payloadOfPacked(packed: Buffer, length: number): Buffer {
   return sealed(bytes, bytes.length - FOOTER_BYTES, VERSIONS.ours);
 }
 
-/** Writes the footer behind the value, which ends at `at`. */
+/** Appends the version and checksum to the value, which ends at `at`. */
 function sealed(bytes: Buffer, at: number, version: number): Buffer {
   const end = bytes.writeUInt16LE(version, at);
   new Crc64().update(bytes.subarray(0, end)).bytes.copy(bytes, end);

@@ -1,12 +1,13 @@
 /**
- * Writes texts and values in their plain forms, which every Redis loads:
+ * Writes strings and collections in the plain RDB encodings, which every Redis version loads:
  *
  *     text         length │ bytes
- *     collection   how many │ element …
+ *     collection   count │ element …
  *
- * A length below 64 takes one byte, one below 16,384 two, and any other five.
+ * A length takes one byte if it is below 64, two bytes if it is below 16,384, and five bytes otherwise.
  *
- * A collection comes as its record, and goes from there into the dump without an object for each item: there may be millions.
+ * The input for a collection is its record (Piazza's serialized form). It is transcoded directly, without an object for
+ * each item, because there may be millions of items.
  */
 import { HEAD_BYTES, type Layout, textAt } from '../keyspace/record.ts';
 import { invariant } from '../../common/invariant.ts';
@@ -16,7 +17,7 @@ import { putBytes, roomFor } from '../../common/util/short-copy.ts';
 
 /** Writes the records of one collection type. */
 export interface RdbWriter {
-  /** The number of the encoding, which stands before the key. */
+  /** The RDB type number, which precedes the key in a dump. */
   readonly numberOf: (record: Buffer) => number;
   /** The first format version that has this encoding. Absent if every version that we write has it. */
   readonly formatOf?: (record: Buffer) => number;
@@ -29,15 +30,15 @@ export interface RdbWriter {
 }
 
 /**
- * Writes a value of several records in two passes, because a dump gives the size before the elements. It keeps no
- * record.
+ * Writes a value that spans several records. This takes two passes, because a dump gives the element count before the
+ * elements. The records are not kept in memory between the passes.
  */
 export interface PartsWriter {
   measure(record: Buffer): void;
   /** To be called once all records are measured. */
   head(): ValueHead;
   elementsOf(record: Buffer): Iterable<Buffer>;
-  /** What follows the elements. */
+  /** The bytes that follow the elements. */
   tail(): Buffer;
 }
 
@@ -45,7 +46,7 @@ export interface ValueHead {
   /** The encoding's number and first format version, as from `numberOf` and `formatOf`. */
   readonly number: number;
   readonly format?: number;
-  /** What stands between the key and the elements. */
+  /** The bytes between the key and the elements. */
   readonly bytes: Buffer;
 }
 
@@ -94,10 +95,13 @@ export function textOf(text: Buffer): Buffer {
   return bytes;
 }
 
-/** An upper bound on the size of a string or record in a dump. Only lengths can grow, by at most one byte in 65. */
+/**
+ * An upper bound on the size of a string or record in a dump. Only length prefixes can grow, which adds at most one
+ * byte per 65 bytes.
+ */
 export const plainBytesMax = ({ length }: Buffer): number => length + (length >> 6) + LONG_BYTES;
 
-/** `put` writes the elements, and counts their texts. */
+/** A writer for RDB type `number`: a count followed by the elements. `put` writes them, and counts their strings. */
 export const plainWriter = (number: number, { width }: Layout, put = putTexts): RdbWriter => ({
   numberOf: () => number,
   bytesMax: plainBytesMax,

@@ -1,14 +1,14 @@
 /**
- * Reads a Redis dump (RDB) in pieces of any size, and gives its keys one after the other.
+ * A streaming reader for Redis dumps (RDB). It accepts chunks of any size, and yields the keys one by one.
  *
- *     opening, then any number of    key = number of its type, key, value
- *                                    note = number from 242 on, and what belongs to it
- *     and at last                    255, checksum
+ *     header, then any number of     key = type number, key, value
+ *                                    note = opcode (242 or higher), its data
+ *     and finally                    255, checksum
  *
  * `src/rdb.h` of Redis and of Valkey list all numbers. Strings and collections are decoded. Values that Piazza does not
  * store are skipped, whatever their size, so that they can be counted and named.
  *
- * Only the checksum at the end proves that a dump is whole: what came before `end` may have been damaged.
+ * Only the checksum at the end proves that a dump is intact. Records yielded before `end` succeeds may be corrupt.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { bytesText } from '../../common/text/amounts.ts';
@@ -26,14 +26,16 @@ import { type CatalogItem, INDEXES_FIELD } from './indexes/catalog-item.ts';
 import { DumpedCatalog } from './indexes/dumped-catalog.ts';
 
 export interface DumpRecord extends Omit<DumpValue, 'type'> {
-  /** Functions belong to no database, and are given with 0. Their value is the text of their library. */
+  /**
+   * The database number. Function libraries belong to no database, and have 0 here; their `value` is the source code.
+   */
   readonly database: number;
   /** The key, or the name of a function library. A key above `bytesMax` is replaced by its size, and has no value. */
   readonly key: Buffer;
   readonly type: 'function library' | DumpValue['type'];
   /** In milliseconds since 1970. */
   readonly expiresAtMs: number | undefined;
-  /** Whether more of this collection is in the next record, and whether some of it was in the one before. */
+  /** For a value in several parts: `goesOn` is set on all parts but the last, and `isRest` on all but the first. */
   readonly goesOn?: boolean;
   readonly isRest?: boolean;
   readonly isKeyTooLong?: boolean;
@@ -42,14 +44,14 @@ export interface DumpRecord extends Omit<DumpValue, 'type'> {
 export interface ReaderLimits {
   /** The maximum size of a key, a string, or one part of a value. */
   readonly bytesMax: number;
-  /** The maximum size of a text in a collection. Defaults to `bytesMax`. */
+  /** The maximum size of one element, field or value in a collection. Defaults to `bytesMax`. */
   readonly textBytesMax?: number;
   /**
-   * The maximum number of texts in a record. A collection with more, or with more than `bytesMax` bytes, comes in
-   * parts.
+   * The maximum number of strings in a record. A collection with more strings, or with more than `bytesMax` bytes, is
+   * yielded in parts.
    */
   readonly textsMax?: number;
-  /** The maximum size of a string. One above `bytesMax` comes in parts. */
+  /** The maximum size of a string value. A string above `bytesMax` is yielded in parts. */
   readonly stringBytesMax?: number;
   /**
    * Whether values are skipped, which is several times as fast. They are then yielded as empty, or as undefined if they
@@ -63,14 +65,14 @@ export interface ReaderLimits {
   readonly isPreamble?: boolean;
 }
 
-/** Release candidates of Redis 4 wrote values of modules in a form that no release can read. */
+/** The type number of module values in release candidates of Redis 4. No released version can read them. */
 const EARLY_MODULE = 6;
 
 /** The opcodes of everything other than keys. */
 const note = {
-  /** Only in Redis. */
+  /** A hash template (Redis only). */
   template: 242,
-  /** In Redis, what modules have attached to the next key. In Valkey, slots that are on their way to this node. */
+  /** In Redis: module metadata for the next key. In Valkey: the slots that this node is importing. */
   metadataOrImport: 243,
   /** How many keys a slot has, in cluster mode. */
   slot: 244,
@@ -90,13 +92,13 @@ const note = {
 
 const CHECKSUM_BYTES = 8;
 
-/** Numbers of types count up from 0, and those of notes down from 255. */
+/** A byte below this is taken for a value type. Type numbers count up from 0, and opcodes down from 255. */
 const TYPES_END = 128;
 
 /** How much of a key an error message shows. */
 const NAME_BYTES_MAX = 60;
 
-/** The field that is 1 in the base dump of an append-only directory. */
+/** The auxiliary field that is 1 if the dump is the base file of a multi-part AOF. */
 const BASE_FIELD = 'aof-base';
 
 /** In a dump for a replica: the database that is selected where the replication stream begins. */
@@ -117,7 +119,7 @@ export class DumpReader {
   /** The values of the `ABOUT_FIELDS` read so far. */
   readonly about = new Map<string, string>();
   readonly #limits: ReaderLimits;
-  /** The format and the value limits are set once the opening has been read. */
+  /** The format and the value limits are set once the header has been read. */
   #format: Format = { family: 'redis', version: VERSIONS.ours };
   #valueLimits: Limits;
   readonly #bytes = new Arrivals();
@@ -149,7 +151,7 @@ export class DumpReader {
   /**
    * Yields the records that this chunk completes. Consume them all before the next call.
    *
-   * @throws DumpError if it is no dump, or one that cannot be read.
+   * @throws DumpError if the input is not a dump, or cannot be read.
    */
   *push(chunk: Buffer): Generator<DumpRecord> {
     this.#bytes.push(chunk);
@@ -181,7 +183,7 @@ export class DumpReader {
     return this.#catalog.items;
   }
 
-  /** The database in which the replication stream behind this dump begins. */
+  /** The database that is selected at the start of the replication stream that follows this dump. */
   get streamDatabase(): number {
     return this.#streamDatabase;
   }
@@ -197,25 +199,25 @@ export class DumpReader {
   }
 
   /**
-   * Describes an entry of a later format that cannot even be skipped, so that no later key was read. The text is meant
-   * to follow the file's name.
+   * Set if reading stopped at an entry of a newer format, which cannot be skipped. The text describes that entry, and
+   * is meant to follow the file's name.
    */
   get unknown(): string | undefined {
     return this.#unknown;
   }
 
-  /** @throws DumpError unless all bytes have come, and are as they were written. */
+  /** Must be called after the last chunk. @throws DumpError if the dump is truncated or corrupt. */
   end(): void {
     if (this.#opening.length < OPENING_BYTES) formatIn(this.#opening);
     if (this.#unknown !== undefined) {
-      // Bytes with their own checksum behind them have the checksum 0.
+      // The CRC of any data followed by its own CRC is 0.
       this.#hasChecksum = isZero(this.#bytes.checksum);
       if (!this.#hasChecksum) throw damaged(`is damaged, or ${this.#unknown}`);
     } else if (!this.#isWhole)
       throw damaged(`is cut off or damaged: it ends in the middle, after ${this.#bytes.place} bytes`);
   }
 
-  /** Gives undefined when it needs more bytes. */
+  /** The main parsing loop. Yields records, or undefined when it needs more input. */
   *#read(): Generator<DumpRecord | undefined, undefined, undefined> {
     while (this.#opening.length < OPENING_BYTES)
       this.#opening = Buffer.concat([this.#opening, yield* this.#bytes.take(1)]);
@@ -288,14 +290,14 @@ export class DumpReader {
     return readValue(number, this.#bytes, { family, bytesMax: 0, templates: this.#templates });
   }
 
-  /** A part of a large collection that is not the last one. */
+  /** Queues a part of a large collection. Called for every part except the last. */
   #onPart(part: DumpValue): void {
     const record = { ...this.#recordOf(part), goesOn: true };
     this.#parts.push(this.#hasParts ? { ...record, isRest: true } : record);
     this.#hasParts = true;
   }
 
-  /** The fields are spelled out, because object spreads would take longer than all other work on a short string. */
+  /** Lists the fields explicitly, because an object spread would cost more than reading a short string does. */
   #recordOf({ type, value, isCollection }: DumpValue): DumpRecord {
     return {
       database: this.#database,
@@ -307,7 +309,7 @@ export class DumpReader {
     };
   }
 
-  /** A library, as its source. Its first line has its name. */
+  /** Reads a function library's source code, and extracts the library's name from the first line. */
   *#functions(): Reading<DumpRecord> {
     const source = yield* this.#limited('a function library');
     const [, name = ''] = /^#!.*?\bname=(\S+)/.exec(source.toString('latin1')) ?? [];
@@ -374,7 +376,7 @@ export class DumpReader {
     if (name === INDEXES_FIELD) return yield* this.#catalog.readField(this.#bytes);
     const value = yield* readString(this.#bytes, this.#limits.bytesMax);
     if (!Buffer.isBuffer(value)) return;
-    // A copy, because the chunk may be written over.
+    // Copy the value, because the input chunk may be overwritten.
     if (name === USERS_FIELD) this.#users = Buffer.from(value);
     if (name === STREAM_DATABASE_FIELD) this.#streamDatabase = Math.max(0, Number(value.toString()) || 0);
     if (ABOUT_FIELDS.includes(name)) this.about.set(name, value.toString('latin1', 0, ABOUT_BYTES_MAX));

@@ -1,9 +1,9 @@
 /**
- * Lengths and strings, of which everything in a dump consists. The first two bits say how a length is written:
+ * Reads lengths and strings, the basic elements of an RDB dump. The first two bits select the encoding:
  *
- *     00nnnnnn           6 bits                   11000000  an integer of 8 bits, as the text of its digits
- *     01nnnnnn nnnnnnnn  14 bits                  11000001  one of 16 bits
- *     10000000           32 bits follow           11000010  one of 32 bits
+ *     00nnnnnn           6 bits                   11000000  an 8-bit integer, which stands for its decimal string
+ *     01nnnnnn nnnnnnnn  14 bits                  11000001  a 16-bit integer
+ *     10000000           32 bits follow           11000010  a 32-bit integer
  *     10000001           64 bits follow           11000011  a string that is compressed with LZF
  *
  * The forms on the right occur only for strings. Lengths are big-endian, and integers little-endian.
@@ -25,8 +25,8 @@ const INTEGERS: ReadonlyMap<number, number> = new Map([
 export const PACKED = 0xc3;
 
 /**
- * Reads a length, which is inexact beyond 2^53. No dump is that long, and other numbers are skipped or use
- * `readExactLength`.
+ * Reads a length as a double, which is exact up to 2^53. That covers any real length. For 64-bit values such as ids,
+ * use `readExactLength`.
  */
 export function* readLength(bytes: Arrivals): Reading<number> {
   return yield* lengthAfter(yield* bytes.byte(), bytes);
@@ -47,7 +47,7 @@ function* lengthAfter(head: number, bytes: Arrivals): Reading<number> {
   throw nonsense(bytes);
 }
 
-/** The string, or its length if it is longer than `bytesMax`: then it is skipped. */
+/** Reads a string. If it is longer than `bytesMax`, skips it and returns its length instead. */
 export function* readString(bytes: Arrivals, bytesMax: number): Reading<Buffer | number> {
   const head = yield* bytes.byte();
   const integerBytes = INTEGERS.get(head);
@@ -87,7 +87,7 @@ export function shortStrings(
 function* readPacked(bytes: Arrivals, bytesMax: number): Reading<Buffer | number> {
   const packedLength = yield* readLength(bytes);
   const length = yield* readLength(bytes);
-  // Redis compresses only what becomes shorter by it.
+  // Redis stores a string compressed only if that makes it shorter.
   if (packedLength > length) throw nonsense(bytes);
   if (length > bytesMax) {
     bytes.longestSkipped = Math.max(bytes.longestSkipped, length);

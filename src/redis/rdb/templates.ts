@@ -1,4 +1,7 @@
-/** Redis 8.10 can store the field names that many hashes share once, as a template. A dump has the templates before its keys. */
+/**
+ * Hash templates. Redis 8.10 can store a list of field names once, and share it among many hashes. In a dump, the
+ * templates precede the keys.
+ */
 import type { Arrivals, Reading } from './arrivals.ts';
 import { damaged } from './dump-error.ts';
 import { readLength, readString } from './strings.ts';
@@ -8,12 +11,12 @@ export const NAMES_BYTES_MAX = 256 << 20;
 const BYTES_PER_NAME = 100;
 
 /**
- * The maximum number of fields in a template. Each name is an object here, and a short compressed payload could ask for
- * millions.
+ * The maximum number of fields in a template. Each name needs a Buffer object, and a short compressed payload could
+ * contain millions of names.
  */
 const FIELDS_MAX = 65_536;
 
-/** @throws DumpError if a template cannot have so many fields. */
+/** @throws DumpError if `count` exceeds the limit for a template's fields. */
 export function checkFields(count: number): void {
   if (count > FIELDS_MAX) throw damaged(`is damaged, or has a hash template of over ${FIELDS_MAX} fields`);
 }
@@ -37,7 +40,7 @@ export class Templates {
       const name = yield* readString(bytes, NAMES_BYTES_MAX - this.#bytes);
       if (typeof name === 'number' || this.#bytes > NAMES_BYTES_MAX)
         throw damaged('is damaged, or has hash templates of over 256 MiB');
-      // A copy, because the chunk may be written over.
+      // Copy the name, because the input chunk may be overwritten.
       names.push(Buffer.from(name));
       this.#bytes += name.length + BYTES_PER_NAME;
     }

@@ -1,6 +1,6 @@
 /**
- * Recognizes a dump that was copied as text by Windows or FTP, which put a carriage return before every line feed. Without these
- * its checksum is right again.
+ * Detects a dump that was corrupted by a text-mode copy (Windows or FTP), which inserts a carriage return before every
+ * line feed. The test is whether the checksum is correct once those carriage returns are removed.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { Crc64 } from './crc64.ts';
@@ -13,7 +13,7 @@ export class TextMode {
   readonly #checksum = new Crc64();
   /** The last bytes, which may be the checksum. */
   #last = EMPTY;
-  /** A carriage return at the end of a chunk: what follows tells whether it stays. */
+  /** A carriage return at the end of a chunk, held back until it is known whether a line feed follows. */
   #rest = EMPTY;
   #isPossible = true;
 

@@ -1,2 +1,2 @@
-/** The name of the field in which a dump has the users of its cluster. */
+/** The name of the RDB auxiliary field in which Piazza stores the cluster's ACL users. */
 export const USERS_FIELD = 'piazza-users';

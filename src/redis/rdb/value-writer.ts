@@ -1,4 +1,4 @@
-/** Writes a value of any type as a dump has it. Each collection type has its writer. */
+/** Writes a value of any type in RDB format, by dispatching to the writer of its type. */
 import { invariant } from '../../common/invariant.ts';
 import { typeOfRecord } from '../types/table.ts';
 import { type Family, VERSIONS } from './opening.ts';
@@ -12,7 +12,7 @@ export interface Value {
 
 const STRING = 0;
 
-/** Undefined for a string. */
+/** The writer for a collection, or undefined for a plain string. */
 function writerOf({ value, isCollection = false }: Value, family: Family = 'redis'): RdbWriter | undefined {
   const form = isCollection ? typeOfRecord(value)?.rdb : undefined;
   return (family === 'valkey' ? form?.writerForValkey : undefined) ?? form?.writer;

@@ -25,7 +25,7 @@ export class DumpWriter {
   #database = 0;
   #length = 0;
   readonly #family: Family;
-  /** The format version that the dump's opening names, and the one that its values need. */
+  /** The format version that the dump's header declares, and the version that the values written so far need. */
   #named: number;
   #needed = 0;
 
@@ -38,8 +38,8 @@ export class DumpWriter {
   }
 
   /**
-   * `about`: auxiliary fields, which Redis skips if it does not know them. `libraries`: the source of each function
-   * library.
+   * Encodes the start of the dump. `about` holds auxiliary fields, which Redis skips if it does not know them.
+   * `libraries` holds the source code of each function library.
    */
   begin(about: Readonly<Record<string, string | Buffer>>, libraries: readonly Buffer[] = []): Buffer {
     const fields = Object.entries(about).flatMap(([name, value]) => auxOf(name, value));
@@ -101,7 +101,7 @@ export class DumpWriter {
     return this.#summed(bytes.subarray(0, at));
   }
 
-  /** A writer that goes on from here, whatever this one is given later. */
+  /** An independent copy of this writer's current state. */
   copy(): DumpWriter {
     const copy = new DumpWriter(this.#family, this.#named);
     copy.#sum = this.#sum.copy();
@@ -112,8 +112,8 @@ export class DumpWriter {
   }
 
   /**
-   * The corrected opening, which the caller must write over the first bytes; undefined if none is needed. To be called
-   * before `end`.
+   * Returns a header with a higher format version, if a value has needed one, and corrects the checksum for it. The
+   * caller must write it over the old header. Must be called before `end`.
    */
   reopen(): Buffer | undefined {
     if (this.#needed <= this.#named) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Long replies in parts: a command that lists elements returns only the requested part
- * (`slave/serving/long-answers.ts`).
+ * Long replies are produced in several parts (`slave/serving/long-answers.ts`). With these helpers, a command that
+ * lists elements returns only the requested part.
  */
 import type { Items } from '../keyspace/pages/items.ts';
 
@@ -31,7 +31,7 @@ export interface Places {
   readonly from?: number;
   /** Exclusive. */
   readonly to?: number;
-  /** The last element comes first, and places count from it. */
+  /** Whether to list in reverse order. `from` and `to` then count from the last element. */
   readonly isReversed?: boolean;
 }
 

@@ -28,7 +28,7 @@ export function encodeCollection(collection: Collection): Buffer {
 export const typeOfCollection = (bytes: Buffer): CollectionType | 'string' | undefined =>
   typeOfRecord(bytes)?.name;
 
-/** Whether this version of Piazza knows both the type and the form of a record. */
+/** Whether this version of Piazza knows both the type and the storage format of a record. */
 export const isKnown = (bytes: Buffer): boolean => typeOfRecord(bytes) !== undefined && hasKnownForm(bytes);
 
 /**

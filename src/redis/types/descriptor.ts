@@ -2,7 +2,7 @@
  * What the rest of Piazza needs to know about a collection type. Each type has a descriptor in `type.ts` of its folder,
  * and `table.ts` lists them. No code outside that folder asks for a type by its name.
  *
- * Descriptors set their fields in this order: objects of the same shape are read faster.
+ * All descriptors must set their fields in the order below, because V8 reads objects of the same shape faster.
  */
 import type { Feature } from '../../common/feature-version.ts';
 import type { EncodingLimits } from '../keyspace/encoding-limits.ts';
@@ -25,15 +25,15 @@ export interface TypeDescriptor<Name extends string = string> extends RecordForm
   readonly encodings: readonly [compact: string, outgrown: string];
   readonly pages: PagedForm;
   /**
-   * Whether this record gets an index of insertion order when it moves to pages. Omitted by types that have no index,
-   * or another kind of index.
+   * Whether this collection gets an index of insertion order when it moves from a single record to B+ tree pages.
+   * Omitted by types that have no index, or another kind of index.
    */
   readonly keepsArrivals?: ((record: Packed, limits: EncodingLimits) => boolean) | undefined;
   readonly rdb: RdbForm;
   readonly restore: RestoreForm;
   /** The feature that all servers must support, besides collections, before this record may be stored. */
   readonly featureOf?: (record: Buffer) => Feature;
-  /** Whether this record is not moved to pages, however long it is. */
+  /** Whether this collection stays in a single record, however large it grows, instead of moving to B+ tree pages. */
   readonly staysRecord?: (record: Packed) => boolean;
   /**
    * Set for a type whose value is a single text, which is never stored or exported in parts. Omitted by types whose
@@ -56,7 +56,7 @@ export interface TextForm {
   readonly elementsOf: (text: Buffer) => readonly Buffer[];
 }
 
-/** The value in a line of `export` and `import`. Texts are in the line's encoding. */
+/** Converts a value to and from the JSON lines of `export` and `import`. Strings use the line's encoding. */
 export interface JsonForm {
   readonly write: (contents: Contents, textOf: (bytes: Buffer) => string) => unknown;
   /**
@@ -82,7 +82,10 @@ export interface PagedForm {
   readonly listedOf?: ((large: Trees) => Visited | undefined) | undefined;
   /** How many times each element is stored, for MEMORY USAGE. */
   readonly copies: number;
-  /** Reads one element from a page of the listing tree, and appends it to `texts` and `scores` in record form. */
+  /**
+   * Reads one element from a page, and appends it to `texts` and `scores` as a record would hold it. The page belongs
+   * to the index if `isListedByIndex`, otherwise to the element tree.
+   */
   readonly decode: (page: Packed, place: number, texts: Buffer[], scores: number[]) => void;
 }
 
@@ -100,7 +103,9 @@ export interface TreeForm extends Form {
 
 /** How a type is encoded in dump files, and for DUMP and RESTORE. */
 export interface RdbForm {
-  /** Redis and Valkey give the same numbers to different encodings. */
+  /**
+   * The readers by RDB type number, separately for Redis and Valkey, which use some numbers for different encodings.
+   */
   readonly readers: Readonly<Record<Family, Encodings>>;
   /**
    * Readers for a type that a Redis module provides, keyed by the id of the type and its encoding
@@ -114,8 +119,8 @@ export interface RdbForm {
 
 /** How a client stores a collection that is too large for one RESTORE. */
 export interface RestoreForm {
-  /** The command that counts the elements in the end. */
+  /** The name of the command that counts the elements after all parts have been stored. */
   readonly count: string;
-  /** Adds a part of the collection to this key. */
+  /** Returns the commands that add one part of the collection to `key`. */
   readonly commands: (key: Buffer, part: Contents) => Iterable<RestoreCommand>;
 }

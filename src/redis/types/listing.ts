@@ -1,7 +1,7 @@
 /**
- * Replies that list a range of a collection. A reply that fits in a single part (`answer-part.ts`) is written from the
- * pages straight into the client's buffer, without an object for each element. Longer replies, and those for scripts
- * and transactions, are built as ordinary `Reply` values.
+ * Replies that list a range of a collection. Long replies are produced in several parts (`answer-part.ts`). A reply
+ * that fits in one part is written from the collection's pages straight into the client's buffer, without an object for
+ * each element. Longer replies, and replies within scripts and transactions, are built as ordinary `Reply` values.
  */
 import { flat } from '../../common/util/add-to.ts';
 import {
@@ -33,11 +33,11 @@ export interface Shape<Item> {
   replyOf(items: readonly Item[]): Listed;
   writeHeader(to: Target, count: number): void;
   writeElement(to: Target, page: Packed, place: number): void;
-  /** How many texts and headers are written for this element, if they may be more than two. */
+  /** The number of RESP strings and headers that are written for this element. The default is 2. */
   framesAt?(page: Packed, place: number): number;
 }
 
-/** An upper bound for the RESP framing of a text, or for a whole score with its framing. */
+/** An upper bound for the RESP framing of a string. It is also enough for a score including its framing. */
 const FRAME_BYTES = 32;
 
 export const writeArrayHeader = ({ writer }: Target, count: number): void => writer.writeHeader('*', count);
@@ -57,7 +57,7 @@ export const namesBy = <Item>(nameOf: (item: Item) => Buffer): Shape<Item> => ({
   writeElement: writeName,
 });
 
-/** Like `listed`, but returns the finished reply instead of the elements. */
+/** Builds the reply for a range of `items`, or only the requested `part` of that reply. */
 export function listing<Item extends Listable>(
   items: Items<Item>,
   part: AnswerPart | undefined,

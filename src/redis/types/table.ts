@@ -18,7 +18,7 @@ type Descriptor = TypeDescriptor<CollectionType>;
 
 const byName = new Map<unknown, Descriptor>(COLLECTION_TYPES.map((type) => [type.name, type]));
 
-/** All stored types. A string on pages is stored like a collection, but clients do not see it as one. */
+/** All stored types. A long string in pages is stored like a collection, although clients see an ordinary string. */
 const STORED_TYPES = [...COLLECTION_TYPES, pagedStringType];
 
 const byCode = Array.from({ length: 256 }, (_, code) => STORED_TYPES.find((type) => type.code === code));

@@ -71,7 +71,7 @@ export function longCallCode(callee: Code, args: ListCode, calling: Calling): Ma
   };
 }
 
-/** `object:name(…)`; `what` names the object. */
+/** The code for `object:name(…)`. `what` describes the object in error messages. */
 export function methodCode(object: Code, name: string, args: ListCode, { site, what }: Calling): ManyCode {
   const calling = { site, what: `method '${name}'` };
   return (frame) => {
@@ -85,8 +85,8 @@ export function methodCode(object: Code, name: string, args: ListCode, { site, w
 }
 
 /**
- * Calls a built-in function directly. For a Lua function, returns `CALL` instead, so that the caller leaves the stack
- * first.
+ * Makes a tail call. A built-in function is called directly. For a Lua function, returns `CALL`, so that the call is
+ * made after the current function has left the stack.
  */
 function tailCall(run: Run, callee: Value, given: readonly Value[], calling: Calling): ReturnType<Step> {
   const handler = metaOf(callee, '__call');
@@ -116,7 +116,7 @@ export function tailCallMethodCode(object: Code, found: Code | undefined, args: 
   };
 }
 
-/** What a function of a script takes in memory. */
+/** The memory, in bytes, that is charged for each Lua closure. */
 const FUNCTION_BYTES = 140;
 
 /**
@@ -125,7 +125,7 @@ const FUNCTION_BYTES = 140;
  */
 const DIRECT_LEVELS_MAX = 1_000;
 
-/** A shared, empty `Frame.saved`. Only flattened functions (`flattener.ts`) write to theirs. */
+/** An empty array that frames share as their `saved`. Only flattened functions (`flattener.ts`) need their own. */
 const NOTHING_SAVED: Result[] = [];
 
 export function functionCode(body: Body, captures: readonly Capture[]): Code {

@@ -7,16 +7,16 @@
 import { invariant } from '../../../common/invariant.ts';
 import { type LuaFunction, NONE, type Result, type Run, type Value } from '../values.ts';
 
-/** A variable that an inner function uses, too: both see its changes. */
+/** Holds a variable that an inner function captures (an upvalue), so that both functions see its changes. */
 export interface Box {
   value: Value;
 }
 
 export interface Frame {
-  /** The current run. It changes if a function library keeps a coroutine, and a later run resumes it. */
+  /** The current script execution. It changes if a function library keeps a coroutine, and a later call resumes it. */
   run: Run;
   readonly locals: Value[];
-  /** The local variables that are shared, at their slots. */
+  /** The local variables that inner functions capture, indexed by slot. */
   readonly boxes: Box[];
   readonly outer: readonly Box[];
   readonly varargs: readonly Value[];
@@ -34,13 +34,16 @@ export type ListCode = (frame: Frame) => readonly Value[];
 
 export const BREAK = Symbol('break');
 
-/** What `return nil` gives, since `undefined` means that the function goes on. */
+/** The result of `return nil`. It cannot be `undefined`, which means "continue with the next statement". */
 export const NIL: readonly Value[] = [undefined];
 
 /** Tells the caller of this code to call the Lua function `Run.callee` with the arguments `Run.given`. */
 export const CALL = Symbol('call');
 
-/** A statement: `undefined` to go on, `BREAK` to leave the loop, `CALL` for a tail call, or what the function returns. */
+/**
+ * A compiled statement. Returns `undefined` to continue with the next statement, `BREAK` to leave the loop, `CALL` for
+ * a tail call, or the function's return values.
+ */
 export type Step = (frame: Frame) => Result | typeof BREAK | typeof CALL;
 
 /** A jump target in a list of instructions. */
@@ -51,7 +54,7 @@ export interface Label {
 export interface Instruction {
   readonly run: Step;
   readonly steps: number;
-  /** Where `BREAK` goes. */
+  /** The label to jump to if `run` returns `BREAK`. */
   readonly target: Label | undefined;
   /** The slot in `Frame.saved` for a call's result. Undefined for tail calls and all other instructions. */
   readonly slot: number | undefined;
@@ -67,14 +70,14 @@ export interface FlatBody {
 export interface Source {
   readonly text: string;
   /**
-   * A cache, so that each function is compiled once, although it also occurs in the instructions of every enclosing
-   * function.
+   * The compiled functions. Without this cache, a nested function would be compiled again each time that an enclosing
+   * function is flattened into instructions.
    */
   readonly functions: Map<number, Code>;
   readonly flatBodyOf: (run: Run, index: number) => FlatBody;
 }
 
-/** What is known of a function before the script runs. */
+/** A compiled function, without its captured variables. */
 export interface Body {
   readonly run: Step;
   /** The depth of the function's syntax tree, which determines how much stack it needs. */
@@ -97,10 +100,10 @@ export interface Closure {
 /** Lua functions have a `closure`; built-in functions do not. */
 export type Callee = LuaFunction & { closure?: Closure };
 
-/** Passing this many arguments costs one step. */
+/** Passing this many arguments costs one step of the script's budget. */
 const ARGUMENTS_A_STEP = 16;
 
-/** The arguments become the first local variables. */
+/** Creates the frame for a call. The arguments become the first local variables. */
 export function frameOf(run: Run, { body, outer }: Closure, args: Value[], saved: Result[]): Frame {
   const { varargsAt, sharedSlots } = body;
   run.budget.spend(args.length / ARGUMENTS_A_STEP);

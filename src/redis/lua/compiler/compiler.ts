@@ -217,7 +217,8 @@ const ignoring =
   };
 
 /**
- * Declares a variable. Each loop iteration gets a new one, so that a closure does not see the next iteration's value.
+ * Returns the code that declares and initializes a variable. Each loop iteration gets a fresh variable, so that a
+ * closure does not see the next iteration's value.
  */
 export function putting({ slot, isShared }: Variable): Put {
   if (isShared) return (frame, value) => void (frame.boxes[slot] = { value });

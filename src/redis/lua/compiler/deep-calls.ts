@@ -1,6 +1,6 @@
 /**
- * Calls that are nested too deeply for the stack of the process, and those of a coroutine. Their frames are kept in a list, and one
- * loop runs the instructions of all of them (`flattener.ts`).
+ * Runs Lua calls without using the JavaScript stack, for deep recursion and for coroutines. The call frames are kept in
+ * a list, and a single loop runs their instructions (`flattener.ts`).
  *
  * A built-in function that calls a Lua function, such as `pcall`, still uses the stack, and starts another such loop.
  * Real Lua has a low limit for these nested calls, too.
@@ -37,7 +37,7 @@ const VALUES_MAX = 4_000_000;
 const CALL_BYTES = 400;
 const VALUE_BYTES = 16;
 
-/** The stack levels that the instruction loop takes. */
+/** The JavaScript stack usage of the instruction loop, in the units of `Run.levels`. */
 const LOOP_LEVELS = 4;
 
 /** The implicit return after the last instruction of each function. */
@@ -47,7 +47,7 @@ interface Activation {
   readonly instructions: readonly Instruction[];
   readonly frame: Frame;
   readonly caller: Site;
-  /** The stack levels that this call takes while it runs. */
+  /** The JavaScript stack usage of this call while it runs, in the units of `Run.levels`. */
   readonly levels: number;
   /** The next instruction. */
   at: number;
@@ -87,7 +87,7 @@ export function closureOf(value: Value): Closure | undefined {
 export const callDeeply = (run: Run, closure: Closure, args: Value[]): Result =>
   new DeepCalls(closure, false).resume(run, args);
 
-/** One call, with all those that it makes. */
+/** Runs one Lua call, including all calls nested in it, on an explicit stack. */
 export class DeepCalls implements Resumable {
   hasYielded = false;
   readonly #closure: Closure;
@@ -95,9 +95,9 @@ export class DeepCalls implements Resumable {
   readonly #waiting: Activation[] = [];
   /** The value of `Run.levels` when the loop was entered. */
   #levels = 0;
-  /** The values that the waiting calls hold. */
+  /** The total number of values in the frames of `#waiting`. */
   #weight = 0;
-  /** What the budget has been charged for calls that wait at a `yield`. */
+  /** The memory that has already been charged to the budget for frames that were suspended by a `yield`. */
   #chargedBytes = 0;
 
   constructor(closure: Closure, isCoroutine: boolean) {
@@ -105,7 +105,7 @@ export class DeepCalls implements Resumable {
     this.#isCoroutine = isCoroutine;
   }
 
-  /** Begins the call with these arguments, or goes on with them as the results of its `yield`. */
+  /** Starts the call with `args`, or resumes it with `args` as the return values of its `yield`. */
   resume(run: Run, args: Value[]): Result {
     const { levels, caller, deepCalls, deepValues } = run;
     const hasBegun = this.hasYielded;
@@ -179,14 +179,14 @@ export class DeepCalls implements Resumable {
     this.#waiting.push(activation);
   }
 
-  /** Gives the result to the call that waits for it. Undefined if there is none. */
+  /** Pops the waiting caller, passes it the result, and returns it. Returns undefined if no caller is waiting. */
   #returnTo(run: Run, result: Result): Activation | undefined {
     const activation = this.#waiting.pop();
     if (activation === undefined) return undefined;
     this.#weight -= activation.weight;
     run.deepCalls -= 1;
     run.deepValues -= activation.weight;
-    // A coroutine may be resumed deeper in the stack than it has begun, and by a later run.
+    // A coroutine may be resumed at a different stack depth, and by a later script execution.
     run.levels = this.#levels;
     run.descend(activation.levels);
     run.caller = activation.caller;

@@ -51,13 +51,16 @@ export interface Globals {
   ofRun(name: string): ((run: Run) => Value) | undefined;
 }
 
-/** Deeper trees would use up the stack. Only a sum of hundreds of operands, or the like, can get there. */
+/**
+ * The maximum depth of a syntax tree, to prevent a stack overflow. Only extreme code, such as a sum of hundreds of
+ * operands, reaches it.
+ */
 const LEVELS_MAX = 1_000;
 
-/** The stack levels of a table constructor or a compound statement, whose code takes more stack than an operator's. */
+/** A table constructor or compound statement counts as this many levels, as it uses more stack than an operator. */
 export const LARGE = 3;
 
-/** Evaluating this many nodes costs one step. */
+/** Evaluating this many syntax tree nodes costs one step of the script's budget. */
 export const NODES_A_STEP = 4;
 
 /** The maximum length of a list of values. A recursive function could otherwise return ever more values. */
@@ -75,7 +78,7 @@ function bareOf(node: Expression): Expression {
   return isSettled ? bareOf(node.right) : node;
 }
 
-/** How errors name a value: by the variable or the field that it came from. */
+/** Describes a value for error messages, by the variable or field that it came from, such as `local 'x'`. */
 export function whatOf(given: Expression): string | undefined {
   const node = bareOf(given);
   if (node.kind === 'local') return `local '${node.variable.name}'`;
@@ -89,7 +92,7 @@ function nameOf(given: Expression): string {
   if (node.kind === 'local') return node.variable.name;
   if (node.kind === 'outer' || node.kind === 'global') return node.name;
   const key = node.kind === 'index' ? bareOf(node.key) : undefined;
-  // C ends a text at a zero byte.
+  // Cut the name at a zero byte, as Lua's C code does.
   return key?.kind === 'constant' && typeof key.value === 'string' ? key.value.replace(/\0[^]*/, '') : '?';
 }
 
@@ -176,8 +179,8 @@ export class ExpressionCompiler {
   }
 
   /**
-   * Compiles the body of a loop or a function. Each execution is charged for the nodes compiled since the count
-   * `before`.
+   * Compiles the body of a loop or a function, and computes the cost of running it once. The cost covers all nodes that
+   * were compiled since `this.nodes` had the value `before`.
    */
   turn(nodes: readonly Statement[], before = this.nodes): Iteration {
     const run = this.#block(nodes);
@@ -285,7 +288,7 @@ export class ExpressionCompiler {
     };
   }
 
-  /** All values of a list of expressions: the last one may give several. */
+  /** Compiles a list of expressions. Only the last expression may produce several values. */
   list(nodes: readonly Expression[]): ListCode {
     const last = nodes.at(-1);
     if (last === undefined) return () => NONE;
@@ -309,7 +312,10 @@ export class ExpressionCompiler {
     return isCall(node) ? this.call(node) : this.expression(node);
   }
 
-  /** A call that is made when its caller has left the stack: a tail call, or an instruction. */
+  /**
+   * Compiles a call that is made after its caller has left the JavaScript stack: a tail call, or any call in flattened
+   * code (`flattener.ts`).
+   */
   tailCall(node: Call | MethodCall): Step {
     return this.deeper(node.line, 2, () => {
       const calling = this.#callingOf(node);

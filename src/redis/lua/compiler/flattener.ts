@@ -35,9 +35,9 @@ class Flattener {
   readonly #expressions: ExpressionCompiler;
   readonly #instructions: Instruction[] = [];
   readonly #calling = new Map<Expression, boolean>();
-  /** How many places of `Frame.saved` are in use. */
+  /** The number of slots of `Frame.saved` that are in use. */
   #slots = 0;
-  /** How many nodes the instructions so far have. */
+  /** The number of syntax tree nodes in the instructions emitted so far. */
   #nodes = 0;
 
   constructor(compiler: Compiler) {
@@ -67,7 +67,7 @@ class Flattener {
     this.#add((frame) => (isTrue(code(frame)) ? undefined : BREAK), target);
   }
 
-  /** `exit`: where `break` goes. */
+  /** Emits a block of statements. `exit` is the label that `break` jumps to. */
   #block(nodes: readonly Statement[], exit: Label | undefined): void {
     const slots = this.#slots;
     for (const node of nodes) {
@@ -182,7 +182,7 @@ class Flattener {
     return withParts(node, this.#taker(partsOf(node)));
   }
 
-  /** Like `#value`, for several expressions. Any that precede a call are evaluated before it. */
+  /** Like `#value`, for several expressions. Expressions before a call are saved, to preserve evaluation order. */
   #values(nodes: readonly Expression[]): readonly Expression[] {
     const last = nodes.findLastIndex((node) => this.#hasCall(node));
     return nodes.map((node, at) => (at < last ? this.#saved(this.#value(node)) : this.#value(node)));

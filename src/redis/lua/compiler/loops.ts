@@ -1,4 +1,4 @@
-/** The compiled code for loops. Each iteration costs steps, even if it calls nothing. */
+/** The compiled code for loops. Each iteration is charged to the script's budget, even if it calls nothing. */
 import { BREAK, type Code, type Frame, type ListCode, type Step } from './code.ts';
 import { callableOf, isTrue, numberOf } from '../operators.ts';
 import { fail, first, listOf, type LuaFunction, type Run, type Site, type Value } from '../values.ts';
@@ -97,7 +97,8 @@ export function eachCode(
 }
 
 /**
- * Starts a loop in flattened code. Returns a function that begins the next iteration, and says whether there is one.
+ * Starts a loop in flattened code (`flattener.ts`). Returns a function that advances the loop variables, and returns
+ * false when the loop is finished.
  */
 export type Iterations = (frame: Frame) => LuaFunction;
 

@@ -15,7 +15,7 @@ import {
 import type { Operator, Unary } from '../syntax/tree.ts';
 import type { Run, Site, Value } from '../values.ts';
 
-/** The operands, and how errors name them. */
+/** The compiled operands. `whats` describes them for error messages. */
 export interface Operands {
   readonly left: Code;
   readonly right: Code;

@@ -1,7 +1,7 @@
 /**
- * Compiles a script's text to code. Few scripts have coroutines, or calls so deep that they need instructions
- * (`flattener.ts`), and keeping the syntax tree for them would take much memory. So the text is kept, and parsed again
- * on demand.
+ * Compiles a script's text to code. Coroutines and very deep calls need a second compiled form, a flat list of
+ * instructions (`flattener.ts`). Few scripts use them, and keeping the syntax tree would take much memory. So only the
+ * text is kept, and is parsed again when that form is needed.
  */
 import { invariant } from '../../../common/invariant.ts';
 import type { FlatBody, Source } from './code.ts';

@@ -4,13 +4,13 @@ import { fail, type Run, Table, typeOf, type Value } from '../values.ts';
 
 export function wrong(run: Run, place: number, why: string): never {
   const { name, isMethod } = run.site;
-  // The script does not see that the object before the colon is an argument.
+  // In a method call (`object:name()`), error messages do not count the implicit `self` argument.
   const shown = isMethod === true ? place - 1 : place;
   if (isMethod === true && shown === 0) return fail(run, `calling '${name}' on bad self (${why})`);
   return fail(run, `bad argument #${shown} to '${name}' (${why})`);
 }
 
-/** Lua tells apart whether nil was given or nothing. */
+/** Raises a type error. Like Lua, it distinguishes a nil argument from a missing one. */
 function expected(run: Run, args: readonly Value[], place: number, what: string): never {
   const seen = place > args.length ? 'no value' : typeOf(args[place - 1]);
   return wrong(run, place, `${what} expected, got ${seen}`);
@@ -50,7 +50,7 @@ export function anyAt(run: Run, args: readonly Value[], place: number): Value {
   return args[place - 1];
 }
 
-/** The maximum number of values that a function may return at once. Each takes some of the stack. */
+/** The maximum number of values that a function may return at once, because each value takes stack space. */
 export const RESULTS_MAX = 7_990;
 
 /** Lua's limit for the arguments and results of a built-in function together. */

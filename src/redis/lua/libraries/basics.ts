@@ -1,4 +1,4 @@
-/** The functions that Lua has without a library, as far as Redis lets scripts have them. */
+/** The functions of Lua's base library that Redis makes available to scripts. */
 import { anyAt, STACK_MAX, tableAt, textAt, wholeAt, wholeOr, wrong } from './arguments.ts';
 import { index, invoke, isTrue, metaOf, numberOf, textOf } from '../operators.ts';
 import {
@@ -73,8 +73,8 @@ export function guarded(run: Run, action: () => Result, onError: (value: Value) 
 }
 
 /**
- * What `pcall` returns after `false`. A command's error table is replaced by its text. Any other table is followed by
- * its `err` field, usually nil.
+ * The values that `pcall` returns after `false`. For a table with an `err` message, such as a command's error, this is
+ * just the message. For any other table, it is the table and its `err` field, which is usually nil.
  */
 function caught(run: Run, value: Value): readonly Value[] {
   if (!(value instanceof Table)) return [value];
@@ -84,7 +84,7 @@ function caught(run: Run, value: Value): readonly Value[] {
 }
 
 const pcall: LuaFunction = (run, ...args) => {
-  // Without arguments, Redis's `pcall` tries to call the slot of its own result, a boolean.
+  // Without arguments, Redis's `pcall` ends up calling its own boolean result. Produce the same error.
   const callee = args.length === 0 ? true : args[0];
   return guarded(
     run,
@@ -158,7 +158,7 @@ const tonumber: LuaFunction = (run, ...args) => {
     /^[ \t-\r]*([-+]?)([0-9a-zA-Z]+)[ \t-\r]*(?:\0|$)/.exec(text.slice(0, 1_100)) ?? [];
   const bare = radix === 16 ? digits.replace(/^0[xX](?=.)/, '') : digits;
   if (bare === '' || !isIn(bare, radix)) return undefined;
-  // As in C: what does not fit becomes the highest number.
+  // Like C's `strtoul`, clamp a number that overflows to the maximum.
   const size = Math.min(Number.parseInt(bare, radix), 2 ** 64);
   return sign === '-' ? 2 ** 64 - size : size;
 };
@@ -173,7 +173,7 @@ const unpack: LuaFunction = (run, ...args) => {
   return Array.from({ length: to - from + 1 }, (_, at) => table.get(from + at));
 };
 
-/** What `getmetatable("")` shows. */
+/** The metatable of strings, which `getmetatable("")` returns. */
 export const stringMeta = (strings: Table): Table => shared(tableOf({ __index: strings }));
 
 const collectgarbage: LuaFunction = (run, ...args) => {

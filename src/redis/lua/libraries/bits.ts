@@ -1,11 +1,13 @@
-/** The library `bit`: numbers as 32 bits. */
+/** The `bit` library: bitwise operations on 32-bit integers. */
 import { numberAt } from './arguments.ts';
 import { type LuaFunction, type Run, tableOf, type Value } from '../values.ts';
 
 /** Adding this to a double puts the low bits of its rounded integer value into the low bits of the mantissa. */
 const SHIFT = 2 ** 52 + 2 ** 51;
 
-/** The lowest 32 bits, as the library of Redis finds them: also in fractions, and in numbers that are too large. */
+/**
+ * Converts a number to a 32-bit integer exactly as Redis's `bit` library does, even if it is fractional or too large.
+ */
 function wordOf(value: number): number {
   if (Number.isInteger(value) && Math.abs(value) < 2 ** 51) return (value % 2 ** 32) | 0;
   const bytes = Buffer.alloc(8);

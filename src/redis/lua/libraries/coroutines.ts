@@ -1,8 +1,9 @@
 /**
- * The library `coroutine`. A coroutine runs as instructions, whose frames are not on the stack (`compiler/deep-calls.ts`). So it
- * can stop at a call of `yield`, and scripts without coroutines pay nothing for that.
+ * The `coroutine` library. A coroutine runs in an instruction loop that keeps its frames off the JavaScript stack
+ * (`compiler/deep-calls.ts`), so it can be suspended at `yield`. Scripts without coroutines have no overhead from this.
  *
- * As in Lua 5.1, it cannot yield inside `pcall`, a metamethod or an iterator. It spends the budget of the run that resumes it.
+ * As in Lua 5.1, a coroutine cannot yield inside `pcall`, a metamethod or an iterator. Its work is charged to the
+ * budget of the script execution (the run) that resumes it.
  */
 import { wrong } from './arguments.ts';
 import { guarded } from './basics.ts';
@@ -24,7 +25,7 @@ import {
 /** The memory of a coroutine that has not run yet. */
 const COROUTINE_BYTES = 400;
 
-/** The stack levels that resuming takes. */
+/** The JavaScript stack usage of a resume, in the units of `Run.levels`. */
 const RESUME_LEVELS = 12;
 const RESUME_STEPS = 4;
 
@@ -73,7 +74,7 @@ function resumed(run: Run, coroutine: Coroutine, args: Value[]): readonly Value[
     coroutine.status = coroutine.calls.hasYielded ? 'suspended' : 'dead';
     return listOf(outcome);
   } catch (error) {
-    // The run ends, but a library may keep the coroutine for later ones.
+    // This run is being aborted, but a function library may keep the coroutine for later runs.
     coroutine.status = error instanceof Exhausted ? 'dead' : 'lost';
     throw error;
   } finally {

@@ -1,4 +1,4 @@
-/** `string.format`, which has the conversions of C. */
+/** `string.format`, with the conversions of C's `printf`. */
 import { numberAt, textAt, wrong } from './arguments.ts';
 import { exponential, fixed, general, infinite } from '../numbers.ts';
 import { replaced } from './replacing.ts';
@@ -58,21 +58,22 @@ function converted(run: Run, conversion: Conversion, args: readonly Value[], pla
     return padded(isWhole ? text : upToZero(text).slice(0, precision), conversion, false);
   }
   const value = numberAt(run, args, place);
-  // A zero byte ends what C writes.
+  // Lua treats the output as a C string, which ends at a zero byte.
   if (letter === 'c') return upToZero(padded(charOf(value), conversion, false));
   if ('diouxX'.includes(letter)) return whole(value, conversion);
   return padded(signed(real(value, conversion), conversion), conversion, Number.isFinite(value));
 }
 
 /**
- * C strings end at a zero byte. Lua bypasses C for strings of `WHOLE_BYTES_MIN` or more, unless there is a precision.
+ * Truncates a string at its first zero byte, as C's `%s` does. Lua skips `sprintf`, and so this truncation, for strings
+ * of at least `WHOLE_BYTES_MIN` bytes that are formatted without a precision.
  */
 const upToZero = (text: string): string => text.replace(/\0[^]*/, '');
 const WHOLE_BYTES_MIN = 100;
 
 const charOf = (value: number): string => String.fromCharCode(Number(BigInt.asUintN(8, wholeOf(value))));
 
-/** As C does: what does not fit into 64 bits becomes the lowest number. */
+/** Truncates to a signed 64-bit integer like a C cast: a value out of range becomes the lowest integer. */
 const wholeOf = (value: number): bigint =>
   Math.abs(value) < 2 ** 63 ? BigInt(Math.trunc(value)) : -(2n ** 63n);
 

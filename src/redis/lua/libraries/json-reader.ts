@@ -1,4 +1,7 @@
-/** `cjson.decode`, with its errors. Escapes give UTF-8, and everything else stays as it is: the text is bytes. */
+/**
+ * `cjson.decode`, with cjson's error messages. `\u` escapes are decoded to UTF-8. Unescaped bytes in strings are copied
+ * unchanged.
+ */
 import { numberIn } from '../numbers.ts';
 import { fail, type JsonSettings, newTable, type Null, type Run, type Value } from '../values.ts';
 
@@ -7,10 +10,10 @@ const BLANK = /[ \t\n\r]*/y;
 const PLAIN = /[^"\\\x00]*/y;
 const WORD = /true|false|null/y;
 const UNICODE = /u([0-9a-fA-F]{4})/y;
-/** What `strtod` takes. */
+/** The number syntax that C's `strtod` accepts. */
 const NUMBER =
   /[-+]?(?:0x(?:[0-9a-f]+\.?[0-9a-f]*|\.[0-9a-f]+)(?:p[-+]?\d+)?|(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?|inf(?:inity)?|nan)/iy;
-/** Numbers that JSON does not have: cjson takes them unless it is told not to. */
+/** The start of a number that is not valid JSON. cjson accepts such numbers unless `decode_invalid_numbers` is off. */
 const ODD = /\+|-?(?:0[x0-9]|inf|nan)/iy;
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -43,7 +46,7 @@ export class JsonReader {
   #text = '';
   #at = 0;
   #depth = 0;
-  /** The present token: its name in errors, where it begins, and its value. */
+  /** The current token: its name in error messages, its offset, and its value. */
   #kind = '';
   #start = 0;
   #value: Value;
@@ -82,7 +85,7 @@ export class JsonReader {
     return found;
   }
 
-  /** The value that begins with the present token. It ends with the last token that was read. */
+  /** Parses the value that starts at the current token. Afterwards, the current token is the value's last token. */
   #whole(): Value {
     if (this.#is('T_OBJ_BEGIN')) return this.#nested(() => this.#object());
     if (this.#is('T_ARR_BEGIN')) return this.#nested(() => this.#array());
@@ -189,7 +192,7 @@ export class JsonReader {
     this.#value = parts.join('');
   }
 
-  /** What the escape at this place means, or nothing if it is wrong. */
+  /** Decodes the escape sequence at the current position. Returns undefined if it is invalid. */
   #escape(): string | undefined {
     const start = this.#at;
     this.#at += 1;

@@ -17,7 +17,7 @@ const QUOTED: Readonly<Record<string, string>> = {
 const escaped = (char: string): string =>
   QUOTED[char] ?? `\\u00${char.charCodeAt(0).toString(16).padStart(2, '0')}`;
 
-/** The stack levels that each nested table takes. */
+/** The JavaScript stack usage of each nested table, in the units of `Run.levels`. */
 const LEVELS_A_TABLE = 2;
 
 export class JsonWriter {
@@ -81,7 +81,7 @@ export class JsonWriter {
     this.#depth -= 1;
   }
 
-  /** The length if the keys are whole numbers from 1, perhaps with a few gaps; -1 for other tables. */
+  /** The table's length as a JSON array, if all keys are positive integers and it is not too sparse. Otherwise -1. */
   #arrayLength(table: Table): number {
     let most = 0;
     let count = 0;

@@ -1,4 +1,4 @@
-/** The library `math`. Its random number generator is that of Redis, but keeps its state only within a run. */
+/** The `math` library. It uses Redis's random number generator, but the state lasts only for one script execution. */
 import { numberAt, wholeAt, wrong } from './arguments.ts';
 import { power } from '../power.ts';
 import { fail, type LuaFunction, NONE, tableOf, type Value } from '../values.ts';

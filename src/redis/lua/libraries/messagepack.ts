@@ -6,8 +6,8 @@ import { fail, type LuaFunction, newTable, type Run, Table, tableOf, type Value 
 const DEPTH_MAX = 16;
 
 /**
- * The type bytes of a string, array or map. A length up to `fixMax` is in the type byte; a longer one follows in one,
- * two or four bytes.
+ * The MessagePack type bytes for a string, array or map. A length up to `fixMax` is encoded in the type byte itself. A
+ * larger length follows the type byte, in one, two or four bytes.
  */
 interface Heads {
   readonly fix: number;

@@ -1,7 +1,8 @@
 /**
- * The patterns of Lua: where a match begins and ends, and what it captures.
+ * Lua's pattern matching: finds where a match begins and ends, and what it captures.
  *
- * Each try costs steps, because a pattern such as `a*a*a*b` can go on for ever. The depth has a limit of its own.
+ * Each attempt is charged to the script's budget, because a pattern such as `a*a*a*b` can backtrack almost endlessly.
+ * The recursion depth has a separate limit.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { fail, type Run, type Value } from '../values.ts';
@@ -43,7 +44,7 @@ const CLASSES: Readonly<Record<string, (code: number) => boolean>> = {
   z: (code) => code === 0,
 };
 
-/** Whether the byte is in the class that the letter names; a capital letter means its opposite. */
+/** Whether a byte is in a character class such as `%d`. An upper-case letter means the complement of the class. */
 function isOfClass(letter: string, code: number): boolean {
   const small = letter.toLowerCase();
   const test = CLASSES[small];
@@ -65,7 +66,7 @@ export class Matcher {
     this.#isAnchored = mayBeAnchored && pattern.startsWith('^');
   }
 
-  /** The first match that begins at this place or later. */
+  /** The first match that begins at or after offset `from`. */
   find(from: number): Match | undefined {
     const last = this.#isAnchored ? from : this.#text.length;
     for (let start = from; start <= last; start += 1) {

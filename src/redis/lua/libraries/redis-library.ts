@@ -1,4 +1,6 @@
-/** The library `redis`. It knows no commands: `redis.call` passes them to the script's `Host`. */
+/**
+ * The `redis` library of scripts. It implements no commands itself: `redis.call` passes them to the script's `Host`.
+ */
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { wholeAt } from './arguments.ts';
 import { REDIS_VERSION, REDIS_VERSION_NUMBER } from '../../../common/redis-version.ts';
@@ -16,7 +18,7 @@ export function refuse(text: string): never {
 const NOTHING_CALLED = 'Please specify at least one argument for this call';
 const NO_ARGUMENT = 'Command arguments must be strings or integers';
 
-/** What a command costs at least, in steps. */
+/** The minimum that calling a command is charged to the script's budget. */
 const CALL_STEPS = 20;
 
 /** Converts Lua arguments to the words of a command, or returns an error message. */

@@ -1,5 +1,5 @@
 /**
- * The table `redis` of a library while it is loaded. With it the library registers its functions, in one of two forms:
+ * The `redis` table that a function library sees during FUNCTION LOAD. Functions are registered in one of two forms:
  *
  *     redis.register_function('name', function(keys, args) … end)
  *     redis.register_function{function_name = 'name', callback = …, flags = {'no-writes'}, description = '…'}

@@ -17,7 +17,7 @@ import {
   type Value,
 } from '../values.ts';
 
-/** A place from the start, or from the end if it is negative. */
+/** Resolves a 1-based string position. A negative position counts from the end. */
 const placeOf = (place: number, length: number): number =>
   place < 0 ? Math.max(length + place + 1, 0) : place;
 
@@ -57,7 +57,7 @@ function valuesOf({ start, end, captures }: Match, text: string, most?: number):
 
 const SPECIAL = /[\^$*+?.([%-]/;
 
-/** `find` and `match` begin at the place that their third argument names. */
+/** Reads the arguments of `find` and `match`: the text, the pattern, and the optional start position. */
 function begun(run: Run, args: readonly Value[]): { text: string; pattern: string; from: number } {
   const text = textAt(run, args, 1);
   const pattern = textAt(run, args, 2);
@@ -110,7 +110,7 @@ const gmatch: LuaFunction = (run, ...args) => {
   };
 };
 
-/** What a match is replaced by: `%1` in a text stands for a capture, a table has it, or a function gives it. */
+/** The replacement for one `gsub` match. `by` is a template string such as `%1`, a lookup table, or a function. */
 function replacement(run: Run, by: Value, found: Match, text: string): string {
   const whole = text.slice(found.start, found.end);
   if (typeof by === 'string') return by.includes('%') ? filled(run, by, found, text) : by;
@@ -135,7 +135,7 @@ function filled(run: Run, by: string, found: Match, text: string): string {
   return parts.join('') + by.slice(at);
 }
 
-/** What `%` and this character stand for. */
+/** Expands the escape `%` + `char` in a replacement string. */
 function meantBy(run: Run, char: string, found: Match, text: string): string {
   if (!/\d/.test(char)) return char;
   const number = Number(char);
@@ -200,7 +200,7 @@ const sub: LuaFunction = (run, ...args) => {
   return start > end ? '' : text.slice(start - 1, end);
 };
 
-/** How compiled Lua 5.1 begins on a little-endian machine of 64 bits. */
+/** The header of Lua 5.1 bytecode on a 64-bit little-endian platform. */
 const DUMP_HEADER = '\x1bLuaQ\x00\x01\x04\x08\x04\x08\x00';
 
 /**

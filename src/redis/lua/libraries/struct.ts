@@ -1,4 +1,4 @@
-/** The library `struct`: numbers and texts in fixed places of a string, as C programs write them. */
+/** The `struct` library, which packs numbers and strings into binary strings with C layouts, and unpacks them. */
 import { numberAt, RESULTS_MAX, textAt, wholeOf, wholeOr, wrong } from './arguments.ts';
 import { fail, type LuaFunction, type Run, tableOf, type Value } from '../values.ts';
 
@@ -7,7 +7,7 @@ interface Item {
   /** The size in bytes. 0 for `s` and `c0`, whose size comes from the value, or from the number before it. */
   readonly size: number;
   readonly isLittle: boolean;
-  /** The item must begin at a multiple of this offset. */
+  /** The item's alignment in bytes. */
   readonly align: number;
 }
 
@@ -27,11 +27,11 @@ const SIZES: Readonly<Record<string, number>> = {
 const INTEGER_MAX = 32;
 const ALIGN = 8;
 
-/** `struct.size` overlooks letters and digits that it does not know. */
+/** Whether `struct.size` ignores this format character, as it does unknown letters and digits. */
 const isOverlooked = (letter: string): boolean =>
   /[0-9a-zA-Z]/.test(letter) && !'icI'.includes(letter) && SIZES[letter] === undefined;
 
-/** The items of a format, up to a zero byte. */
+/** Parses a format string into items. As in C, the string ends at a zero byte. */
 function* itemsOf(run: Run, form: string, isSize = false): Generator<Item> {
   let isLittle = true;
   let align = 1;

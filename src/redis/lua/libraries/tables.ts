@@ -37,7 +37,7 @@ const concat: LuaFunction = (run, ...args) => {
   return parts.join(separator);
 };
 
-/** The table that a function of this library changes. */
+/** Returns the first argument, which must be a table that is not read-only. */
 function changedAt(run: Run, args: readonly Value[]): Table {
   const values = tableAt(run, args, 1);
   if (values.isReadOnly) failInside(run, READ_ONLY);

@@ -49,7 +49,10 @@ function settled(operator: Unary['operator'], value: Constant): Constant {
   return operator === '-' && typeof value === 'number' && value !== 0 ? -value : undefined;
 }
 
-/** As in Lua 5.1, `arg` has the further arguments only if the function does not use `...`. Otherwise it is nil. */
+/**
+ * The statement that declares a vararg function's implicit `arg`, if it is used. As in Lua 5.1, `arg` holds the extra
+ * arguments only if the function does not use `...`, and is nil otherwise.
+ */
 function argOf({ arg, usesArg, usesVarargs }: FunctionScope): readonly Statement[] {
   if (arg === undefined || !usesArg) return [];
   return [{ kind: 'local', variables: [arg], values: usesVarargs ? [] : [{ kind: 'arg' }] }];
@@ -83,7 +86,7 @@ export class ExpressionParser {
     return all;
   }
 
-  /** Takes operators that bind more strongly than `limit`. */
+  /** Parses an expression, consuming only operators whose binding power is above `limit`. */
   expression(limit = 0): Expression {
     return this.deeper(() => {
       const tokens = this.#tokens;
@@ -93,7 +96,7 @@ export class ExpressionParser {
         if (!isOperator(operator) || POWERS[operator][0] <= limit) return left;
         tokens.next();
         const right = this.expression(POWERS[operator][1]);
-        // As in Lua, an operator is in the line where its last operand ends.
+        // As in Lua, an operator gets the line number on which its right operand ends.
         left = { kind: 'binary', operator, left, right, line: tokens.lastLine };
       }
     });
@@ -218,7 +221,7 @@ export class ExpressionParser {
     return key;
   }
 
-  /** A function from its parameters on. A method has `self` before them. */
+  /** Parses a function's parameter list and body. A method gets an implicit first parameter, `self`. */
   body(line: number, isMethod = false): FunctionNode {
     const tokens = this.#tokens;
     const scope = new FunctionScope(this.scope);

@@ -10,7 +10,7 @@ export class FunctionScope {
   arg: Variable | undefined;
   usesArg = false;
   usesVarargs = false;
-  /** How many loops are around the present place. */
+  /** The number of loops that enclose the code being parsed. */
   loops = 0;
   #size = 0;
   readonly #active: Variable[] = [];

@@ -1,7 +1,7 @@
 /**
- * The text of a script, cut into tokens. A string has one character for each byte.
+ * The Lua tokenizer. Strings hold raw bytes, one per character.
  *
- * Errors have the texts and places of Lua, because clients see them.
+ * Errors have the same messages and line numbers as in Lua, because clients see them.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { numberIn } from '../numbers.ts';
@@ -62,7 +62,7 @@ export class Tokens {
   #at = 0;
   #start = 0;
   line = 1;
-  /** The line in which the token before this one ended. */
+  /** The line on which the previous token ended. */
   lastLine = 1;
   /** `name`, `string`, `number`, `<eof>`, or the keyword or symbol itself. */
   kind = '';
@@ -112,7 +112,7 @@ export class Tokens {
     if (!this.accept(kind)) this.fail(`'${kind}' expected`);
   }
 
-  /** Expects what closes something that was opened before, perhaps in another line. */
+  /** Expects the token `kind`, such as `end` or `)`, which closes the token `opener` from line `line`. */
   close(kind: string, opener: string, line: number): void {
     if (this.accept(kind)) return;
     this.fail(

@@ -1,4 +1,4 @@
-/** The syntax tree of a script. Each name in it is already a variable of this function, one of an outer function, or a global. */
+/** The syntax tree of a Lua script. Every name is already resolved to a local variable, an upvalue or a global. */
 import type { Arithmetic } from '../operators.ts';
 
 export interface Variable {

@@ -1,4 +1,7 @@
-/** A definition, an alias or a setting of search on its way between stores, and its form in the dumps of Piazza. */
+/**
+ * An item of the search catalog (an index definition, an alias or a setting) as it is copied between servers, and its
+ * encoding in Piazza's RDB dumps.
+ */
 import { isList, type Reply } from '../../../common/reply.ts';
 
 export interface CatalogItem {
@@ -6,16 +9,16 @@ export interface CatalogItem {
   readonly name: string;
   /** The index that the item defines or points to. */
   readonly index: string | undefined;
-  /** FT.CREATE, FT.ALIASUPDATE or FT.CONFIG SET. */
+  /** The command that recreates the item: FT.CREATE, FT.ALIASUPDATE or FT.CONFIG SET. */
   readonly command: readonly Buffer[];
   /** If set, why the command cannot recreate the index. */
   readonly lack?: string | undefined;
 }
 
-/** A dump has this field once for each item. Redis skips it. */
+/** The name of the RDB auxiliary field that holds one item. Redis ignores this field. */
 export const INDEXES_FIELD = 'piazza-indexes';
 
-/** Stands for the indexes of a store that does not show their names. */
+/** A placeholder name for all indexes of a source whose index names cannot be read. */
 export const ALL_INDEXES = '*';
 
 export const unreadIndex = (name: string, lack: string): CatalogItem => ({
@@ -29,8 +32,8 @@ export const unreadIndex = (name: string, lack: string): CatalogItem => ({
 export const isUnread = ({ command }: CatalogItem): boolean => command.length === 0;
 
 /**
- * The item that a command creates. Undefined for all but the three catalog commands, so that a file cannot make its
- * reader run others.
+ * The item that a command creates. Returns undefined for any command but the three catalog commands, so that a crafted
+ * file cannot run arbitrary commands.
  */
 export function itemOf(command: readonly Buffer[]): CatalogItem | undefined {
   const [word, first, second] = command.slice(0, 3).map((bytes) => bytes.toString('latin1'));

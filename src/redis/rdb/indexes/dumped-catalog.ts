@@ -1,4 +1,4 @@
-/** Collects the search indexes of a dump, from the fields of Piazza and from what modules keep besides their keys. */
+/** Collects the search indexes in an RDB dump, from Piazza's auxiliary fields and from modules' auxiliary data. */
 import type { Arrivals, Reading } from '../arrivals.ts';
 import { damaged } from '../dump-error.ts';
 import { readExactLength, readString } from '../strings.ts';
@@ -11,12 +11,14 @@ const REDISEARCH = moduleIdOf('ft_index0', 0);
 const VALKEY_SEARCH = moduleIdOf('Vk-Search', 0);
 const ENCODING_MASK = 0x3ffn;
 
-/** The limit for all items, which stay in memory until the dump ends. It is more than a cluster can hold. */
+/**
+ * The size limit for all catalog items, which stay in memory until the dump ends. No cluster's catalog is this large.
+ */
 const BYTES_MAX = 32 << 20;
 const FIELD_BYTES_MAX = 1 << 20;
 
 export class DumpedCatalog {
-  /** An alias comes after its index. */
+  /** The items read so far. An alias always comes after its index. */
   readonly items: CatalogItem[] = [];
   #bytes = 0;
 
@@ -31,8 +33,8 @@ export class DumpedCatalog {
   }
 
   /**
-   * Reads a module's auxiliary data. That of modules other than search is skipped, since it is useless without their
-   * values.
+   * Reads a module's auxiliary data. For modules other than search the data is skipped, because it is useless without
+   * the module's values.
    */
   *readModule(bytes: Arrivals): Reading<void> {
     const id = yield* readExactLength(bytes);

@@ -1,6 +1,7 @@
 /**
- * Turns the definitions in a dump of RediSearch (`ft_index0`) into commands. A feature that Piazza lacks keeps its word, so that the
- * parser refuses it by name. SKIPINITIALSCAN is dropped, because RediSearch also indexes all keys of a dump that it loads.
+ * Converts RediSearch's index definitions in an RDB dump (`ft_index0`) into FT.CREATE commands. Options that Piazza
+ * does not support stay in the command, so that the parser's error names them. SKIPINITIALSCAN is dropped, because
+ * RediSearch also indexes all keys of a dump that it loads.
  */
 import type { FieldFlag } from '../../search/definition/definition.ts';
 import { LANGUAGES } from '../../search/definition/languages.ts';
@@ -15,7 +16,7 @@ import {
 import type { ModulePart } from '../values/module.ts';
 import { aliasItem, type CatalogItem } from './catalog-item.ts';
 
-/** The encoding version that introduced each feature. RediSearch 2.0 writes the first, and 8.10 the last. */
+/** The encoding version that introduced each feature. RediSearch 2.0 writes version 17, and 8.10 writes 27. */
 const SINCE = {
   first: 17,
   paths: 18,
@@ -29,7 +30,7 @@ const SINCE = {
 const ENCODING_MAX = 27;
 
 const INDEX_BIT = { stopwords: 0x8, wide: 0x80, synonyms: 0x100, temporary: 0x200 };
-/** An index has each of these options if it lacks the bit. */
+/** Inverted flags: an index has the option if the bit is not set. */
 const OPTION_BITS = { NOOFFSETS: 0x1, NOFIELDS: 0x2, NOFREQS: 0x10, NOHL: 0x40 };
 
 const TYPE_BIT = { text: 0x1, numeric: 0x2, geo: 0x4, tag: 0x8, vector: 0x10, shape: 0x20 };
@@ -52,12 +53,12 @@ class LayoutError extends Error {
   override readonly name = 'LayoutError';
 }
 
-/** Undefined if the parts have an unknown layout. */
+/** Decodes the indexes and aliases in the module's data (`parts`). Returns undefined if the layout is unknown. */
 export function itemsOfRediSearch(
   parts: readonly ModulePart[],
   encoding: number,
 ): readonly CatalogItem[] | undefined {
-  // The first part tells Redis when to load the others, and the second is the number of indexes.
+  // The first value says at which stage Redis loads this data, and the second is the number of indexes.
   if (parts.length === 2 && parts[1] === 0) return [];
   if (encoding < SINCE.first || encoding > ENCODING_MAX) return undefined;
   try {
@@ -115,7 +116,7 @@ function readRule(reader: PartReader): Word[] {
     optional(name, reader.optionalText()),
   );
   const defaults = ['SCORE', reader.number(), 'LANGUAGE', reader.oneOf(LANGUAGES)];
-  // INDEXALL only makes some queries faster.
+  // Skip INDEXALL, which affects only the speed of some queries.
   if (reader.has('indexAll')) reader.skip(1);
   return [...keys, ...texts, ...defaults];
 }
@@ -125,7 +126,7 @@ function readField(reader: PartReader): Word[] {
   const path = reader.has('paths') ? reader.optionalText() : undefined;
   const type = reader.number();
   const bits = reader.number();
-  reader.skip(1); // The place among the sortable fields.
+  reader.skip(1); // The field's index among the sortable fields.
   return [
     path ?? name,
     'AS',
@@ -139,7 +140,7 @@ function readField(reader: PartReader): Word[] {
 function readType(reader: PartReader, type: number): Word[] {
   switch (type) {
     case TYPE_BIT.text:
-      reader.skip(1); // The place among the text fields.
+      reader.skip(1); // The field's index among the text fields.
       return ['TEXT', 'WEIGHT', reader.number()];
     case TYPE_BIT.tag:
       return [
@@ -177,7 +178,7 @@ function readVector(reader: PartReader): Word[] {
     reader.oneOf(METRICS),
   ];
   if (reader.has('multiValues')) reader.skip(1);
-  // INITIAL_CAP, and BLOCK_SIZE.
+  // Skip INITIAL_CAP and, for FLAT, BLOCK_SIZE.
   if (!reader.has('vamana')) reader.skip(algorithm === 'FLAT' ? 2 : 1);
   if (algorithm === 'SVS-VAMANA') reader.skip(6);
   if (algorithm !== 'HNSW') return listed(algorithm, shared);
@@ -216,7 +217,7 @@ class PartReader {
     return part;
   }
 
-  /** Most texts end with the zero byte of C. */
+  /** Reads a string, and strips the terminating zero byte that most strings have. */
   text(): string {
     const part = this.#parts[this.#at++];
     if (typeof part !== 'string') throw new LayoutError();

@@ -1,4 +1,4 @@
-/** Intsets, in which Redis keeps small sets of integers: `u32 bytes of each │ u32 how many │ integer …`, lowest byte first. */
+/** Intsets, in which Redis keeps small sets of integers: `u32 integer size │ u32 count │ integer …`, little-endian. */
 import { integerAt, type Unpack } from './unpack.ts';
 
 const HEAD_BYTES = 8;

@@ -1,11 +1,11 @@
 /**
- * Listpacks, in which Redis keeps small collections from 7.0 on. Numbers have their lowest byte first.
+ * Listpacks, in which Redis keeps small collections from 7.0 on. Numbers are little-endian.
  *
  *     u32 bytes │ u16 items │ item … │ 255
- *     item = its kind and length │ its bytes │ the length of both, in as many bytes as that takes
+ *     item = encoding and length │ data │ back length (the size of the first two parts, as a varint)
  *
  *     0nnnnnnn             the integer n         1110nnnn nnnnnnnn  n bytes follow
- *     10nnnnnn             n bytes follow        11110000 u32       so many bytes follow
+ *     10nnnnnn             n bytes follow        11110000 u32 n     n bytes follow
  *     110nnnnn nnnnnnnn    the integer n         11110001 and up    an integer of 2, 3, 4 or 8 bytes follows
  */
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
@@ -18,13 +18,13 @@ const LONG = 0xf0;
 const INTEGERS = 0xf1;
 const INTEGER_BYTES = [2, 3, 4, 8];
 
-/** The greatest lengths that fit into one, two, three and four bytes of seven bits. */
+/** The largest back lengths that fit into one, two, three and four bytes, at seven bits per byte. */
 const LENGTHS_MAX = [127, 16_383, 2_097_151, 268_435_455];
 
 /**
- * The size of the length field at the end of an item. `first` is that field's first byte. For the maximum lengths of
- * two or more bytes, older servers write a leading zero and newer ones do not, and the dump's version does not tell
- * which.
+ * The size of an item's back length field, whose first byte is `first`. If `length` is exactly the maximum for two or
+ * more bytes, older servers write an extra leading zero byte. The dump's version does not say whether they did, so
+ * `first` is checked.
  */
 function lengthBytes(length: number, first: number | undefined): number {
   let bytes = 1;
@@ -50,7 +50,7 @@ function withoutLength(bytes: Buffer, place: ReadPosition): Buffer | undefined {
   if (head < 0xc0) return takeText(bytes, place, at + 1, head & 0x3f);
   if (head < 0xe0) {
     place.at += 2;
-    // The first of 13 bits is the sign.
+    // Sign-extend the 13-bit integer.
     return digitsOf(((head << 27) >> 19) | next);
   }
   if (head < LONG) return takeText(bytes, place, at + 2, ((head & 0x0f) << 8) | next);
@@ -60,12 +60,10 @@ function withoutLength(bytes: Buffer, place: ReadPosition): Buffer | undefined {
   return size === undefined ? undefined : takeInteger(bytes, place, at + 1, size);
 }
 
-/** An integer wraps around at 64 bits. */
+/** An item to be written to a listpack. Integers are truncated to 64 bits. */
 export type ListpackItem = Buffer | number | bigint;
 
-/**
- * The maximum overhead of an item besides its text: an 8-byte integer with its kind and length, or two long lengths.
- */
+/** The maximum size of an item, not counting string data: 1 + 8 + 1 bytes for an integer, or 5 + 5 for a string. */
 const ITEM_BYTES_MAX = 10;
 
 export function listpackOf(items: readonly ListpackItem[]): Buffer {
@@ -93,7 +91,7 @@ export function packedTextBytes(bytes: Buffer, from: number, to: number): number
   return withLength(length + (length < 0x40 ? 1 : length < 0x1000 ? 2 : 5));
 }
 
-/** Redis also has a form of 13 bits, which `putInteger` does not write. */
+/** The size of an integer in a listpack written by Redis, which also uses a 13-bit form that `putInteger` lacks. */
 export const packedIntegerBytes = (integer: number): number =>
   withLength(isOneByte(integer) ? 1 : fits(integer, 13) ? 2 : 1 + widthOf(integer));
 

@@ -1,4 +1,4 @@
-/** What the packed forms have in common: a collection of few items is one string in a dump. */
+/** Shared code for Redis's packed encodings, such as listpacks, which store a small collection as a single string. */
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 
 /** Splits a packed string into its items. Returns false if it is malformed. */
@@ -20,7 +20,7 @@ export const END = 0xff;
 /** The item count in a header that means "this many or more". */
 export const COUNT_UNKNOWN = 0xffff;
 
-/** `u32 bytes │ … │ u16 items │ item … │ 255`, as in a ziplist and a listpack. */
+/** Builds an unpacker for the frame that ziplists and listpacks share: `u32 bytes │ … │ u16 items │ item … │ 255`. */
 export const packed =
   (headBytes: number, take: TakeItem): Unpack =>
   (bytes, add) => {
@@ -34,7 +34,7 @@ export const packed =
     return isWhole && (told === COUNT_UNKNOWN || told === count);
   };
 
-/** All items up to the last byte, which marks the end. */
+/** Passes all items from offset `from` to `add`. Returns false if an item is malformed or the end marker is missing. */
 export function unpackFrom(bytes: Buffer, from: number, take: TakeItem, add: Add): boolean {
   const last = bytes.length - 1;
   const place = { at: from };

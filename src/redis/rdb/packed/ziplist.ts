@@ -1,14 +1,14 @@
 /**
  * Ziplists, in which Redis kept small collections before 7.0.
  *
- *     u32 bytes │ u32 place of the last item │ u16 items │ item … │ 255
- *     item = length of the item before, in one byte, or 254 and in four │ its kind and length │ its bytes
+ *     u32 bytes │ u32 offset of the last item │ u16 items │ item … │ 255
+ *     item = length of the previous item (one byte, or 254 and a u32) │ encoding and length │ data
  *
  *     00nnnnnn             n bytes follow        11000000, 11010000, 11100000  an integer of 2, 4 or 8 bytes follows
- *     01nnnnnn nnnnnnnn    n bytes follow        11110000, 11111110            one of 3 bytes, or of a single one
- *     10000000 u32         so many bytes follow  1111nnnn                      the integer n - 1
+ *     01nnnnnn nnnnnnnn    n bytes follow        11110000, 11111110            an integer of 3 bytes or 1 byte follows
+ *     10000000 u32 n       n bytes follow        1111nnnn                      the integer n - 1
  *
- * The lengths of texts have their highest byte first, and all other numbers their lowest.
+ * String lengths are big-endian. All other numbers are little-endian.
  */
 import { digitsOf, packed, takeInteger, takeText } from './unpack.ts';
 

@@ -2,9 +2,9 @@
  * Zipmaps, in which Redis kept small hashes before 2.6. All later versions still load them.
  *
  *     u8 fields │ field, value … │ 255
- *     field = length │ bytes        value = length │ u8 unused │ bytes │ so many unused ones
+ *     field = length │ bytes        value = length │ u8 padding length │ bytes │ padding
  *
- * A length is a byte below 254, or 254 and four bytes, the lowest first.
+ * A length is a byte below 254, or 254 followed by a little-endian u32.
  */
 import { type ReadPosition, takeText, type Unpack, unpackFrom } from './unpack.ts';
 

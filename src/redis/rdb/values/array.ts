@@ -1,7 +1,7 @@
 /**
- * Arrays in a dump, from Redis 8.8:
+ * Skips the array type of Redis 8.8 in an RDB dump:
  *
- *     how many │ 0, or 1 and where the last one was inserted │ index, kind, element …
+ *     count │ 0, or 1 and the index of the last insertion │ index, kind, element …
  */
 import type { Arrivals, Reading } from '../arrivals.ts';
 import { nonsense, readLength, skipString } from '../strings.ts';

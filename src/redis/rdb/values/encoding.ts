@@ -1,8 +1,8 @@
 /**
  * Building blocks for reading values. A type's `Encodings` pair each of its type numbers in a dump with a reader.
  *
- * A type that Piazza stores has its encodings in `rdb.ts` of its folder. The other types have theirs beside this file,
- * and are only skipped.
+ * The encodings of the types that Piazza stores are in `rdb.ts` of each type's folder. The encodings of other types,
+ * which are only skipped, are in this folder.
  */
 import type { Arrivals, Reading } from '../arrivals.ts';
 import { damaged } from '../dump-error.ts';
@@ -50,7 +50,7 @@ export function* text(bytes: Arrivals, items: Items): Reading<void> {
   else items.add(string);
 }
 
-/** Reads a count of elements, then `each` texts per element. */
+/** Reads an element count, and then `each` strings per element. */
 export const texts = (each: number): Read =>
   function* readTexts(bytes, items) {
     let left = each * (yield* readLength(bytes));

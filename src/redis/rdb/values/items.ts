@@ -1,5 +1,6 @@
 /**
- * Makes the record of a collection (`keyspace/record.ts`) while its items are read from a dump.
+ * Builds a collection's record (its serialized form, `keyspace/record.ts`) while its items are read from an RDB dump. A
+ * "text" is one string of the collection: an element, a member, a field or a value.
  *
  * There may be millions of items, and an object for each would fill the memory, and stall a slave for seconds. So they
  * are written straight into the record. A collection too large for one record is handed to `Parts` in several, each
@@ -32,21 +33,21 @@ const PACKED_TIMES = 4;
 /** The most room that a short text, which is copied unchanged from the dump, takes in a record. */
 const SHORT_BYTES = 64;
 
-/** Values of a known type that Piazza cannot hold, although the dump around them is whole. */
+/** Reasons why Piazza cannot store a value of a known type, although the dump itself is intact. */
 export const FLAWS = ['invalid JSON document', 'JSON document of more than 128 levels'] as const;
 
 export type Flaw = (typeof FLAWS)[number];
 
-/** Takes a collection that is too large for one record. */
+/** Receives, in parts, a collection that is too large for one record. */
 export interface Parts {
-  /** The most texts in a record. */
+  /** The maximum number of texts per part. */
   readonly textsMax: number;
   /** Receives each part except the last, or a string that says why the collection is invalid. */
   readonly take: (record: Buffer | string) => void;
 }
 
 export class Items {
-  /** The longest text. By default as long as a record. */
+  /** The maximum length of one text. Defaults to the record's size limit. */
   textBytesMax: number;
   /** The maximum number of texts, if the collection cannot be split into parts. */
   countMax = Infinity;
@@ -61,7 +62,7 @@ export class Items {
   #isOver = false;
   #flaw: Flaw | undefined;
   #count = 0;
-  /** The start of the last element that came through `add`. Its score or expiry time is stored first. */
+  /** The offset of the last element that `add` wrote, which is where its score or expiry time goes. */
   #last = HEAD_BYTES;
   #scored = 0;
   #hasOddScore = false;
@@ -93,7 +94,7 @@ export class Items {
     return Math.min(this.textBytesMax, this.#parts === undefined ? this.#bytesMax - this.#end : Infinity);
   }
 
-  /** How many short texts can be added together. */
+  /** The maximum number of short texts that the next `addWritten` may add. */
   get shortRoom(): number {
     if (this.#parts === undefined || this.#isOver) return Infinity;
     const room = Math.floor((this.#bytesMax - this.#end) / SHORT_BYTES);
@@ -126,7 +127,7 @@ export class Items {
     this.#count += 1;
   }
 
-  /** Texts without scores that must stay in one record, even if that is larger than a part. */
+  /** Adds texts without scores, and keeps them in one record even if that exceeds the size limit for a part. */
   addTogether(texts: readonly Buffer[]): void {
     this.#count += texts.length;
     if (!this.#hasRoom(texts.reduce((end, text) => end + textBytes(text), this.#end))) return;
@@ -170,7 +171,7 @@ export class Items {
     const parts = this.#parts;
     if (parts === undefined || this.#isOver) return;
     if (this.#end + bytes <= this.#bytesMax && this.#count < parts.textsMax) return;
-    // A field stays with its value.
+    // A field whose value has not been read yet moves to the next part.
     const kept = this.#count % this.#type.layout.width;
     if (this.#count === kept) return;
     const rest = Buffer.from(this.#bytes.subarray(kept === 0 ? this.#end : this.#placeOfLast(), this.#end));
@@ -184,7 +185,7 @@ export class Items {
     this.#last = HEAD_BYTES;
   }
 
-  /** Where the field begins that has no value yet. */
+  /** The offset of the last field, whose value has not been added yet. */
   #placeOfLast(): number {
     if (this.#type.layout.fixedBytes > 0) return this.#last;
     const place = { at: HEAD_BYTES };
@@ -206,7 +207,10 @@ export class Items {
   }
 }
 
-/** Whether the collection exceeds the compact encoding. This is cheap, since a large one does so at its first text. */
+/**
+ * Whether the collection exceeds the limits of Redis's compact encoding. For a large collection the loop ends at the
+ * first text, because `size` alone is over the limit.
+ */
 function hasOutgrown(
   record: Buffer,
   { layout, outgrows }: RecordForm,

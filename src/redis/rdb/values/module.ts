@@ -16,7 +16,7 @@ export const PART_KIND = { end: 0, signed: 1, unsigned: 2, float: 3, double: 4, 
 
 const NAME_LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 
-/** Six bits for each of the nine letters of the type's name, and ten for the version of its encoding. */
+/** A module type's id: six bits for each of the nine letters of its name, and ten bits for its encoding version. */
 export function moduleIdOf(typeName: string, encoding: number): bigint {
   const name = typeName
     .split('')
@@ -40,12 +40,14 @@ export function* skipParts(bytes: Arrivals): Reading<void> {
   }
 }
 
-/** A string has one character for each byte. */
+/** One decoded part of a module's data. Strings hold raw bytes, one per character. */
 export type ModulePart = number | string;
 
 const PART_WEIGHT = 16;
 
-/** Reads up to the end. `parts` is undefined if they would take more than `weightMax` bytes of memory. */
+/**
+ * Reads all parts up to the end marker. `parts` is undefined if they would take more than `weightMax` bytes of memory.
+ */
 export function* readParts(
   bytes: Arrivals,
   weightMax: number,
@@ -79,7 +81,7 @@ export function* readStringPart(bytes: Arrivals, bytesMax: number): Reading<Buff
   return yield* readString(bytes, bytesMax);
 }
 
-/** Redis writes signed integers as unsigned ones, too. */
+/** Reads a signed integer. Either tag is accepted, because Redis also tags signed integers as unsigned. */
 export function* readIntegerPart(bytes: Arrivals): Reading<bigint> {
   const kind = yield* readLength(bytes);
   if (kind !== PART_KIND.signed && kind !== PART_KIND.unsigned) throw nonsense(bytes);
@@ -91,7 +93,7 @@ export function* readDoublePart(bytes: Arrivals): Reading<number> {
   return (yield* bytes.take(8)).readDoubleLE();
 }
 
-/** The opcode for metadata that modules attach to the next key, from Redis 8.6. The key is complete without it. */
+/** The opcode for metadata that modules attach to the next key (Redis 8.6 and later). It can safely be skipped. */
 export const KEY_METADATA = 243;
 
 /** Skips a key's metadata. Each entry begins with four bytes for the name and version of its class. */

@@ -8,12 +8,12 @@ import { noteProgress } from '../../../common/progress.ts';
 const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
 
-/** The table that all small collections reuse, since allocating one would take longer than the check. */
+/** The hash table that all small collections reuse, since allocating a new table would take longer than the check. */
 const SHARED = new Uint32Array(1_024);
 
-/** `count` is the number of all texts in the record. */
+/** Whether a serialized collection has a duplicate field or member. `count` is its total number of strings. */
 export function hasTwice(record: Buffer, layout: Layout, count: number): boolean {
-  // Open addressing, at most half full; 0 is a free place.
+  // A hash table with open addressing, at most half full. 0 marks an empty slot.
   const size = 2 * count + 1;
   const sums = size <= SHARED.length ? SHARED.fill(0, 0, size) : new Uint32Array(size);
   const alike = new Set<number>();
@@ -35,7 +35,7 @@ export function hasTwice(record: Buffer, layout: Layout, count: number): boolean
   return names.size < compared;
 }
 
-/** Calls back for each field or member, with its place in the record. */
+/** Calls `visit` with the byte range of each field name or member in the record. */
 function eachName(
   record: Buffer,
   { fixedBytes, width }: Layout,

@@ -18,7 +18,7 @@ import { partsOfString } from '../../types/string/paged-type.ts';
 
 const LACKING = ['module value', 'array', 'value of a later format', ...FLAWS] as const;
 
-/** What Piazza does not store. */
+/** The kinds of values that Piazza cannot store. */
 export type LackingType = (typeof LACKING)[number];
 
 export const isLacking = (type: string): type is LackingType => LACKING.some((one) => one === type);
@@ -72,13 +72,13 @@ export interface Limits {
   readonly templates?: Templates;
   /** The maximum size of a string or a record. */
   readonly bytesMax: number;
-  /** The maximum size of a text in a collection. Defaults to `bytesMax`. */
+  /** The maximum size of one element, field or value in a collection. Defaults to `bytesMax`. */
   readonly textBytesMax?: number;
-  /** The maximum size of a string. One above `bytesMax` comes in parts, like a collection. */
+  /** The maximum size of a string value. A string above `bytesMax` is delivered in parts, like a collection. */
   readonly stringBytesMax?: number;
   /**
-   * The maximum number of texts in a record. A larger collection is passed to `take` in parts; without `take` it is too
-   * large.
+   * The maximum number of strings in a record. A larger collection is passed to `take` in parts. Without `take`, it is
+   * rejected as too large.
    */
   readonly textsMax?: number;
   readonly take?: (part: DumpValue) => void;
@@ -86,8 +86,8 @@ export interface Limits {
 }
 
 /**
- * Reads a value whose type number is `number`. Returns undefined for an empty collection: some versions of Redis have
- * left such in dumps, and all versions skip them.
+ * Reads a value whose type number is `number`. Returns undefined for an empty collection. Some versions of Redis wrote
+ * empty collections to dumps, and all versions skip them when loading.
  */
 export function* readValue(number: number, bytes: Arrivals, limits: Limits): Reading<DumpValue | undefined> {
   const collection = collections[limits.family].get(number);
@@ -124,7 +124,7 @@ function* readCollection(
 ): Reading<DumpValue | undefined> {
   const type = descriptor.name;
   const valueOf = (record: Buffer | string): DumpValue => {
-    // Redis keeps a hash in the encoding with expiry times even after the last such time was removed.
+    // Normalize hashes: Redis keeps using the encoding with expiry times even when no field has one any more.
     if (typeof record !== 'string')
       return { type, value: withoutExpired(record, stamp(0)), isCollection: true };
     throw damaged(`is damaged: the ${type} that ends at byte ${bytes.place} has ${record}`);

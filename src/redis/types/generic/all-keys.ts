@@ -28,7 +28,7 @@ const KEYS_BETWEEN_LOOKS = 256;
 
 const RANDOM_STEPS = 2 ** 32;
 
-/** The committed keys that have not changed. */
+/** The committed keys that have no uncommitted write. */
 function* unchanged(all: AllKeys, slot: number, after?: Key): Iterable<Found> {
   let passed = 0;
   for (const found of all.committed.entriesIn(all.database, slot, after)) {
@@ -72,7 +72,7 @@ function filterOf(
     !isGone(entry, data.now) && (type === undefined || typeOf(entry) === type) && matches(nameOf(key));
 }
 
-/** Returns `[key after which to go on, or nil at the end, how many keys were looked at, those that match]`. */
+/** Returns one page of a scan: `[key to resume after (nil at the end), number of keys examined, matching keys]`. */
 function pageOf(question: Question, all: AllKeys, data: Data): Reply {
   invariant(question.kind === 'keys', 'a scan with a book asks only for keys');
   const isShown = filterOf(question, data);

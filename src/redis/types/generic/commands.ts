@@ -1,4 +1,4 @@
-/** The rows of the commands on keys of any type. */
+/** The command table rows for commands that work on keys of any type. */
 import type { Row } from '../../commands/row.ts';
 import { dumps } from './dumps.ts';
 import { expiry } from './expiry.ts';

@@ -1,5 +1,6 @@
 /**
- * DUMP and RESTORE: a value as bytes that any Redis from 5 on can take, and back (`redis/rdb/payload.ts`).
+ * DUMP and RESTORE: serialize a value in a format that Redis 5 and later accept, and deserialize it
+ * (`redis/rdb/payload.ts`).
  *
  * RESTORE validates its arguments in the same order as Redis, because clients compare the errors.
  */
@@ -47,8 +48,8 @@ const notStored = (type: string): Failure =>
   new Failure(`ERR this ${type} cannot be restored: Piazza has no such type`);
 
 /**
- * The maximum number of texts in a restored value. DUMP never returns more (`../gathering.ts`), and a slave needs many
- * seconds to put this many on pages.
+ * The maximum number of strings (elements, fields and values) in a restored collection. DUMP never returns more
+ * (`../gathering.ts`), and a slave needs many seconds to write this many to B+ tree pages.
  */
 const RESTORED_TEXTS_MAX = 16 << 20;
 
@@ -108,8 +109,8 @@ function noteRestored(stored: Key, { idleSeconds, frequency }: Options, writeSet
 }
 
 /**
- * Whether a restored string goes to pages: it is too long for a record, or is long and may be sparse. Any other string
- * takes less time and memory as one record.
+ * Whether a restored string is stored in pages: either it is too long for a single record, or it is long and compresses
+ * so well that it may be sparse. Any other string takes less time and memory as a single record.
  */
 const needsPages = ({ value: { length }, isCollection }: Value, payload: Buffer): boolean =>
   !isCollection && length > PART_BYTES_MAX && (length > VALUE_BYTES_MAX || length > 2 * payload.length);

@@ -1,11 +1,12 @@
 /**
- * Converts a command's time argument, such as "in ten seconds", to a stamp, and a stamp to the time that clients see.
+ * Converts a command's time argument, such as "in ten seconds", to a timestamp on the partition's clock, and such a
+ * timestamp back to the time that clients see.
  *
- * Clients give instants by the wall clock, but entries expire by their partition's clock, which may be ahead. Without
- * correcting for the difference, a write with an expiry time in the future could delete its key.
+ * Clients give absolute times by the wall clock, but entries expire by their partition's clock, which may be ahead.
+ * Without correcting for the difference, a write with an expiry time in the future could delete its key.
  *
- * Redis counts milliseconds in 64 bits and refuses what does not fit. A stamp is a double, which is exact up to the
- * year 287,396. Later instants are stored as that last exact one; nobody will live to see the difference.
+ * Redis counts milliseconds in 64 bits and refuses times that do not fit. Our timestamps are doubles, which are exact
+ * up to the year 287,396. Later times are clamped to that limit.
  */
 import type { Failure } from '../../../common/reply.ts';
 import { invalidExpire, notAnInteger } from '../../commands/errors.ts';

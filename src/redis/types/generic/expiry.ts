@@ -61,7 +61,7 @@ function expireAt(args: readonly Buffer[], writeSet: WriteSet, { instant, condit
   const existing = writeSet.entry(name);
   if (existing === undefined) return 0;
   if (!allHold(conditions, existing.expiresAt, instant)) return 0;
-  // An instant of 0 is in 1970 here, but means "never" in an entry.
+  // This check also keeps a time of 0 (the year 1970) from being stored, where it would mean "never expires".
   if (instant <= writeSet.expiredUpTo) writeSet.expire(name);
   else if (instant !== existing.expiresAt) writeSet.put(name, { ...existing, expiresAt: instant });
   return 1;
@@ -90,7 +90,7 @@ function holds(condition: Condition, expiresAt: number, instant: number): boolea
 export const ABSENT = -2;
 export const FOR_EVER = -1;
 
-/** Rounded to the nearest second, as in Redis. */
+/** Converts milliseconds to seconds, rounding to the nearest second as Redis does. */
 export const seconds = (ms: number): number => Math.floor((ms + 500) / 1000);
 
 const expiryRead =
@@ -116,7 +116,7 @@ const persist: Write = (args, writeSet) => {
   return 1;
 };
 
-/** A time that has passed deletes the key. */
+/** The keyspace events of the EXPIRE commands. `deletion` applies when a time in the past deletes the key. */
 const EXPIRING = { event: 'expire', deletion: 'expired' };
 
 export const expiry: readonly Row[] = [

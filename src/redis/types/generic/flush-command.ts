@@ -58,10 +58,13 @@ export const flushedBy = (
   databases: number | undefined = 0,
 ): number | undefined => (name === 'flushall' && databases > 0 ? undefined : selected);
 
-/** Whether all slaves know a feature. */
+/** Whether all slaves support a feature. */
 export type Supports = (feature: Feature) => boolean;
 
-/** A partition with no more keys than this, or than its share of a page, is not worth a new table. */
+/**
+ * A partition with at most this many keys has them deleted, instead of getting a new table. The threshold is higher if
+ * `PAGE_KEYS` divided by the number of partitions is higher.
+ */
 const FEW_KEYS = 32;
 
 /**
@@ -127,7 +130,7 @@ function* flushByScan(
   for (const { places, database: one } of left) {
     const rest = has('table-generations') ? yield* flushAtOnce(flushing, one, places) : places;
     const failure = rest instanceof Failure ? rest : yield* flushKeyByKey(flushing, one, rest);
-    // A refusal says that nothing was done. This is no longer true once keys have been deleted.
+    // A plain error would tell the client that nothing was done, which is untrue once keys have been deleted.
     if (failure !== undefined) return flushing.hasDeleted ? uncertain('partial') : failure;
   }
   if (isAtOnce(partitions, has)) return yield* flushRest(flushing);

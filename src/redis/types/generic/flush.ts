@@ -41,8 +41,8 @@ export const flushdb: Write = (args, writeSet) => flush(args, writeSet, 'selecte
 export const flushall: Write = (args, writeSet) => flush(args, writeSet, 'all');
 
 /**
- * The most that is deleted key by key, which takes a few tenths of a second at worst. A larger database is discarded,
- * after which reads of database 0 lose their fast path.
+ * The size limit for emptying a database key by key, which takes a few tenths of a second at worst. A larger database
+ * is discarded as a whole, after which reads of database 0 lose their fast path.
  */
 const DELETED_MAX = { records: 10_000, bytes: 32 << 20 };
 
@@ -90,10 +90,13 @@ export function deleteIfFew(writeSet: WriteSet, isOfAll: boolean, limit: RangeLi
   return true;
 }
 
-/** As in Redis, the deleted keys have no events of their own. */
+/** Emits a single flush event. As in Redis, the deleted keys get no keyspace events of their own. */
 const tellOfFlush = (writeSet: WriteSet): void => writeSet.tell(DATABASE_MAP_KEY, ['flush']);
 
-/** Empties the write set's database, or all, without a new table. Returns false, and does nothing, if that cannot be done at once. */
+/**
+ * Empties the write set's database, or all databases, without creating a new table. Returns false, and changes nothing,
+ * if this cannot be done atomically.
+ */
 export const emptyBesideOthers = (writeSet: WriteSet, isOfAll: boolean): boolean =>
   deleteIfFew(writeSet, isOfAll, DELETED_MAX) || discard(writeSet, isOfAll);
 

@@ -85,7 +85,7 @@ const memory: Read = (args, data) => {
   return weightOf(data.keyOf(name), found) + onPages;
 };
 
-/** The number of elements that are sampled, which is the default of Redis. */
+/** The number of elements that MEMORY USAGE samples. Redis has the same default. */
 const SAMPLES = 5;
 
 export const objectCommands: readonly Row[] = [

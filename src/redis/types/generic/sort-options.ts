@@ -26,7 +26,7 @@ export interface SortOptions {
 
 type Parsed = { -readonly [Name in keyof SortOptions]: SortOptions[Name] };
 
-/** `args` begins with the command's name. SORT_RO does not store. */
+/** Parses the options. `args` begins with the command's name, because SORT_RO does not accept STORE. */
 export function sortOptionsOf(args: readonly Buffer[]): SortOptions | Failure {
   const mayStore = !isWord(args[0] ?? EMPTY, 'sort_ro');
   const gets: Buffer[] = [];

@@ -1,7 +1,6 @@
 /**
- * SORT: the elements of a list, a set or a sorted set in another order, or what patterns find for them.
- *
- *     elements ─► with what they are sorted by (BY) ─► sorted ─► LIMIT ─► what GET finds for each ─► an answer, or a list (STORE)
+ * SORT and SORT_RO, for lists, sets and sorted sets. The steps are: look up each element's sort key (BY), sort, apply
+ * LIMIT, look up the GET patterns for each element, and either return the result or store it as a list (STORE).
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type Key } from '../../../common/ids.ts';
@@ -48,7 +47,7 @@ function sorted(elements: Sortable, options: SortOptions, data: Data): readonly 
   const from = Math.min(Math.max(0, offset), length);
   const to = count < 0 ? length : Math.min(length, from + count);
   if (!keepsOrder) return inOrder(elements.slice(), options, data).slice(from, to);
-  // The order of a set depends on its encoding. So Redis sorts it where that matters: in scripts, and if it is stored.
+  // The order of a set depends on its encoding, so Redis sorts it anyway in scripts and with STORE.
   const isSorted = data.isInScript || options.destination !== undefined;
   if (!hasOrder && isSorted)
     return inOrder(elements.slice(), { isDescending, isByText: true }, data).slice(from, to);
@@ -99,7 +98,7 @@ function compare(one: Weighed, other: Weighed): number {
   return one.text < other.text ? -1 : 1;
 }
 
-/** What GET finds, or the elements themselves. */
+/** The values of the GET patterns for each element, or the elements themselves if there is no GET. */
 function found(
   elements: readonly Buffer[],
   { gets }: SortOptions,
@@ -111,7 +110,7 @@ function found(
   return elements.flatMap((element) => searches.map((search) => search(element)));
 }
 
-/** Counts a search's results towards the memory limit, because it may find a large value for every element. */
+/** Wraps a pattern lookup so that its results count towards the memory limit: every result may be a large value. */
 const bounded =
   (gathering: Gathering, search: Search): Search =>
   (element) => {

@@ -116,7 +116,7 @@ const geosearchstore: Write = (args, writeSet) => {
   return listedOrStored(set, searchQueryOf(args, set, true), writeSet);
 };
 
-/** A command that may store its result, and its twin that only reads. */
+/** The command table rows for a GEORADIUS command, which may store its result, and for its read-only `_RO` variant. */
 function radiusRows(name: string, isByMember: boolean, summary: string): readonly Row[] {
   const storing = (args: readonly Buffer[], writeSet: WriteSet): Reply => {
     const set = setOf(args, writeSet);

@@ -27,7 +27,7 @@ export const DEPTH_MAX = 26;
 
 const LONGITUDE_MAX = 180;
 
-/** Where the Web Mercator projection ends. */
+/** The highest latitude that the Web Mercator projection covers. */
 const LATITUDE_MAX = 85.05112878;
 
 export const isOnMap = ({ longitude, latitude }: Point): boolean =>
@@ -104,7 +104,7 @@ export function pointOf(score: number): Point {
 
 const BASE_32 = '0123456789bcdefghjkmnpqrstuvwxyz';
 
-/** The standard geohash, whose map goes from pole to pole. Redis gives ten letters of five bits, and a zero. */
+/** The standard geohash string, for latitudes of ±90°. As in Redis, it has ten base-32 digits followed by a `0`. */
 export function geohashText(point: Point): string {
   const geohash = geohashOf(cellOf(point, DEPTH_MAX, 90));
   const letterAt = (place: number): string =>

@@ -1,4 +1,4 @@
-/** The arguments of GEOSEARCH, GEORADIUS and their relatives. They are checked in the order of Valkey. */
+/** Parses the arguments of GEOSEARCH, GEORADIUS and related commands, validating them in the same order as Valkey. */
 import { Failure } from '../../../common/reply.ts';
 import { echoing, notAnInteger } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';

@@ -89,7 +89,7 @@ function doNeighboursCover(cell: Cell, { bounds }: Shape): boolean {
   return north >= bounds.north && south <= bounds.south && east >= bounds.east && west <= bounds.west;
 }
 
-/** The grid wraps around. */
+/** The adjacent cell in a direction. The grid wraps around at its edges. */
 function neighbourOf({ column, row, depth }: Cell, [east, north]: Direction): Cell {
   const moved = (index: number, by: number): number => (by === 0 ? index : (index + by) & ((1 << depth) - 1));
   return { column: moved(column, east), row: moved(row, north), depth };

@@ -1,4 +1,4 @@
-/** Distances on the earth, taken as a sphere, and the shapes in which a search looks. All lengths are in metres. */
+/** Distances on a spherical earth, and the search areas: circle, box and polygon. All lengths are in metres. */
 import { noteProgress } from '../../../common/progress.ts';
 import type { Bounds, Point } from './geohash.ts';
 

@@ -33,7 +33,7 @@ export function nextPoint(parser: ArgumentParser): Point {
   return point;
 }
 
-/** Valkey writes 17 decimals, without zeros at the end. */
+/** Formats a coordinate as Valkey does: 17 decimals, without trailing zeros. */
 const coordinateOf = (degrees: number): Double =>
   new Double(degrees, fixed(degrees, 17).replace(/\.?0+$/, ''));
 

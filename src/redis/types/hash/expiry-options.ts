@@ -1,4 +1,7 @@
-/** The arguments of the commands on fields that expire: `key … FIELDS count field …`. Errors come in Valkey's order. */
+/**
+ * Parses the arguments of the field expiry commands: `key … FIELDS count field …`. They are validated in the same order
+ * as in Valkey.
+ */
 import { Failure } from '../../../common/reply.ts';
 import { invalidExpire, notAnInteger, syntaxError } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -18,9 +21,9 @@ export function fieldsOf(args: readonly Buffer[], miscounted = wrongCount): read
 }
 
 interface Syntax<Options> {
-  /** Where the options begin. */
+  /** The index of the first option among the arguments. */
   readonly from: number;
-  /** How many words each field has. */
+  /** The number of arguments per field: 1 for a name, 2 for a name and a value. */
   readonly width: number;
   /** Parses the options. It is passed the arguments before FIELDS. */
   readonly optionsOf: (args: readonly Buffer[]) => Options | Failure;

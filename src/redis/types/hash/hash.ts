@@ -88,7 +88,7 @@ export class Hash implements Elements {
     if (!large.isOutgrown && elements.size > size) this.held.noteArrival(key);
   }
 
-  /** Like `set`, for commands that keep a field's expiry time. The two differ only in `TimedHash`. */
+  /** Sets a field like `set`. It exists to match `TimedHash.update`, which also keeps the field's expiry time. */
   update(field: Buffer, value: Buffer): void {
     this.set(field, value);
   }

@@ -62,7 +62,7 @@ const ofValkey: Read = many(function* readField(bytes, items: Items) {
   items.addScore(time === NONE_IN_VALKEY ? NEVER : timeOf(Number(time)));
 });
 
-/** A listpack with a field, its value and its time, again and again. */
+/** Unpacks a listpack of (field, value, expiry time) triples. */
 const triples: Unpack = (bytes, add) => {
   let count = 0;
   const isWhole = listpack(bytes, (item) => {
@@ -158,7 +158,7 @@ class TimedFields {
   }
 }
 
-/** `take` must advance `place` past the field and its value. */
+/** Calls `take` for each field of a record. The callback must advance `place` past the field and its value. */
 function forEachField(record: Buffer, take: (time: number, place: { at: number }) => void): void {
   const timeBytes = hasTimes(record) ? TIME_BYTES : 0;
   for (const place = { at: HEAD_BYTES }; place.at < record.length;) {
@@ -169,8 +169,8 @@ function forEachField(record: Buffer, take: (time: number, place: { at: number }
 }
 
 /**
- * An upper bound for a record's size in a dump. A time takes at most one byte more there than in a record, in which a
- * field takes at least ten bytes, or two if the record has no times.
+ * An upper bound for a record's size in a dump. If the record has expiry times, each field takes at least ten bytes in
+ * it, and its time grows by at most one byte. If not, each field takes at least two bytes, and may gain a time.
  */
 const bytesMax = (record: Buffer): number =>
   plainBytesMax(record) + (hasTimes(record) ? record.length >> 3 : 4 * record.length) + TIME_BYTES;
@@ -212,7 +212,7 @@ const writerOf = (form: TimedForm): RdbWriter => ({
 
 const plainHashWriter = plainWriter(4, PAIRS);
 
-/** The writers for a record without expiry times. A later part of the same hash may still have some. */
+/** The writers for a record without expiry times. A later part of the same hash may still have expiry times. */
 export const hashWriters: Pick<RdbForm, 'writer' | 'writerForValkey'> = {
   writer: { ...plainHashWriter, inParts: () => partsWriterOf(OF_REDIS) },
   writerForValkey: { ...plainHashWriter, inParts: () => partsWriterOf(OF_VALKEY) },

@@ -30,7 +30,7 @@ function* plainValues(bytes: Arrivals, items: Items, names: readonly Buffer[]): 
   }
 }
 
-/** The listpack begins with the id of the template. */
+/** Reads the values from a listpack whose first element is the id of the template. */
 function* packedValues(
   bytes: Arrivals,
   items: Items,

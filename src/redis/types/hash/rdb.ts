@@ -1,4 +1,4 @@
-/** Hashes in a dump: fields and values in turn. */
+/** The RDB encodings of hashes, in which fields and values alternate. */
 import { listpack } from '../../rdb/packed/listpack.ts';
 import { ziplist } from '../../rdb/packed/ziplist.ts';
 import { zipmap } from '../../rdb/packed/zipmap.ts';
@@ -11,7 +11,7 @@ const readers: Encodings = [
   [4, texts(2)],
   [9, packed(zipmap)],
   [13, packed(ziplist)],
-  // From Redis 7.0.
+  // Used since Redis 7.0.
   [16, packed(listpack)],
 ];
 

@@ -1,4 +1,7 @@
-/** The expiry times of an open hash, wherever they are: before each field of its record, or in the index of its pages. */
+/**
+ * Reads and writes the expiry times of a hash's fields. A small hash is a single record with a time before each field.
+ * A large hash is stored in B+ tree pages, with the times in a separate index.
+ */
 import type { Stamp } from '../../../common/time.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { Packed } from '../../keyspace/packed.ts';
@@ -20,7 +23,7 @@ export interface StoredTimes {
   timeOf(field: Buffer): number;
   /** Sets the expiry time of a field, which must be stored already. */
   put(field: Buffer, time: number): void;
-  /** How many fields have expired, and when the last of them did. */
+  /** The number of expired fields, and the latest expiry time among them. */
   dueAt(now: Stamp): { readonly count: number; readonly latest: number };
   /** The positions of the expired fields among all stored fields, in ascending order. */
   placesDueAt(now: Stamp): readonly number[];

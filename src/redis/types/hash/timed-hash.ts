@@ -1,10 +1,11 @@
 /**
- * A hash whose fields may expire, as commands see it. A field that has expired stays stored until the sweep comes to it.
+ * A hash whose fields may expire, as commands see it. An expired field stays stored until the background expiry sweep
+ * removes it.
  *
  * Invariants
- *   1. A field whose time has come is absent for every command (protocol, H1).
+ *   1. Every command treats an expired field as absent (protocol, H1).
  *   2. The latest expiry time that a command treated as past is reported to the command's caller (`noteLapse`).
- *   3. Deleting the last live field also removes all expired fields, so that they are not left on their own.
+ *   3. Deleting the last live field also removes all expired fields, so that the hash becomes empty.
  */
 import type { Data } from '../../keyspace/data.ts';
 import type { Held } from '../../keyspace/held.ts';
@@ -18,8 +19,8 @@ import { type StoredTimes, storedTimesOf } from './stored-times.ts';
 import { timedHashType } from './type.ts';
 
 /**
- * The cost of removing a field, where removing a key costs 1. A scattered field shares none of its three pages with the
- * other removed fields.
+ * The cost of removing a field, in units of one key deletion. A removal changes three B+ tree pages. A field is
+ * "scattered", and costs more, if it shares none of these pages with the other removed fields.
  */
 const FIELD_COST = 2;
 const SCATTERED_FIELD_COST = 8;
@@ -38,7 +39,7 @@ export class TimedHash {
   readonly #held: Held;
   readonly #data: Pick<Data, 'expiredUpTo' | 'answerPart' | 'noteLapse'>;
 
-  /** The hash need not have times yet. */
+  /** `stored` may be a hash that has no expiry times yet. */
   constructor(stored: Hash, data: Data) {
     this.#stored = stored;
     this.#held = stored.held;
@@ -128,7 +129,7 @@ export class TimedHash {
     return cost;
   }
 
-  /** Not cached, because any use of the hash may move it to pages. */
+  /** The result is not cached, because any access may convert the hash from a single record to B+ tree pages. */
   get #times(): StoredTimes {
     return storedTimesOf(this.#held);
   }

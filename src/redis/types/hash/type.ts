@@ -1,9 +1,9 @@
 /**
- * How a hash is stored.
+ * How a hash is stored: as a single record while it is small, and in B+ tree pages once it is large.
  *
- *     record   field, value …                       in the order in which Redis shows them: a new one last
+ *     record   field, value …                       in insertion order, as Redis shows them
  *     pages    checksum and field, value …
- *     index    the order in which they came         while Redis would keep it as a listpack
+ *     index    the fields' insertion order          while Redis would keep the hash as a listpack
  *
  * Once a hash has had an expiry time, each field in its record begins with a time, and its pages have an index of
  * times.

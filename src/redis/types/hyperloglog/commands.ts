@@ -89,7 +89,7 @@ function countOf(registers: Uint8Array): bigint {
   return estimate <= INTEGER_MAX ? BigInt(estimate) : INTEGER_MIN;
 }
 
-/** The destination is one of the sources. */
+/** The destination's current value is merged, too. */
 const pfmerge: Write = (args, writeSet) => {
   const { registers, isSparse } = unionOf(args.slice(1), writeSet);
   const name = key(argument(args, 1));

@@ -63,7 +63,7 @@ export function setRank(value: Buffer, index: number, rank: number): void {
   if (flipped > 0xff) value[at + 1] = (value[at + 1] ?? 0) ^ (flipped >> 8);
 }
 
-/** A copy that may be changed: its cached count is stale. */
+/** Copies a HyperLogLog so that it can be modified, and marks the copy's cached count as stale. */
 export function staleCopyOf(value: Buffer, length = value.length): Buffer {
   const copy = Buffer.concat([value], length);
   copy[HEAD_BYTES - 1] = (copy[HEAD_BYTES - 1] ?? 0) | STALE;
@@ -71,12 +71,12 @@ export function staleCopyOf(value: Buffer, length = value.length): Buffer {
 }
 
 /**
- * Raises each register to the rank that it has in this HyperLogLog, and returns them.
- * @throws Refusal if its runs do not cover exactly all registers.
+ * Merges the HyperLogLog `value` into `registers`, keeping the higher rank of each register. Returns `registers`.
+ * @throws Refusal if `value` is sparse and its runs do not add up to the number of registers.
  */
 export function mergeInto(registers: Uint8Array, value: Buffer): Uint8Array {
   if (!isDense(value)) return mergeSparse(registers, value);
-  // Three bytes have four registers.
+  // Every three bytes hold four registers.
   for (let index = 0, at = HEAD_BYTES; at < DENSE_BYTES; index += 4, at += 3) {
     const bits = (value[at] ?? 0) | ((value[at + 1] ?? 0) << 8) | ((value[at + 2] ?? 0) << 16);
     raise(registers, index, bits & 0x3f);
@@ -87,7 +87,7 @@ export function mergeInto(registers: Uint8Array, value: Buffer): Uint8Array {
   return registers;
 }
 
-/** Returns whether the register was lower. */
+/** Raises a register to at least `rank`. Returns whether the register changed. */
 export function raise(registers: Uint8Array, index: number, rank: number): boolean {
   if ((registers[index] ?? 0) >= rank) return false;
   registers[index] = rank;

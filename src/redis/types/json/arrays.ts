@@ -21,7 +21,7 @@ const NO_ARRAY = noPathOr('not an array');
 const OUT_OF_BOUNDS = refusal('ERR index out of bounds');
 const LEGACY_FORMAT = refusal('Legacy paths are supported only with FORMAT STRINGS');
 
-/** The values as elements, with commas between them. */
+/** Parses JSON values, and joins them with commas for insertion into an array. */
 function elementsIn(words: readonly Buffer[]): Compact {
   const values = words.map(valueIn);
   return {

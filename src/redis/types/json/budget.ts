@@ -1,7 +1,8 @@
 /**
  * Bounds the time and the memory of a command whose cost can grow faster than its document, as with `$..*..*`.
  *
- * Code that puts a node, a splice or a location into a list or a map must count it here. All share one memory limit.
+ * Code that keeps a node (a JSON value), a splice (a text edit) or a location in a list or a map must count it here.
+ * They all count towards the same memory limit.
  */
 import { OR_LESS, scaledToMemory } from '../../../common/memory-limit.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -32,7 +33,7 @@ const MAP_ENTRY_BYTES = 64;
 /** The memory of a splice, including its Buffer object. */
 const SPLICE_BYTES = 160;
 
-/** What a command writes is copied on its way to the pages and the log. */
+/** Written bytes are counted this many times, because they are copied on their way to the pages and the log. */
 const WRITTEN_COPIES = 4;
 
 const TOO_MUCH = limit(`a JSON command takes at most 1 GiB of memory ${OR_LESS}`);
@@ -63,7 +64,7 @@ export class Budget {
     if (this.#keptBytes > scaledToMemory(KEPT_BYTES_MAX)) throw TOO_MUCH;
   }
 
-  /** A node also keeps the text around it in memory, which it may share with its neighbour or its parent. */
+  /** Counts a node and the loaded text that it references, unless its parent or the previous node shares that text. */
   keepNode({ source, parent }: Node): void {
     const isShared = source === this.#source || source === parent?.source;
     this.keep(NODE_BYTES + (isShared ? 0 : source.loadedBytes));
@@ -94,7 +95,7 @@ export class Budget {
     return result;
   }
 
-  /** Runs `work` inside `briefly`, and keeps its memory counted after `briefly` has returned. */
+  /** For use within a call of `briefly`: runs `work`, whose memory stays counted after `briefly` has returned. */
   lastingly<Result>(work: () => Result): Result {
     const passingBytes = this.#keptBytes - this.#lastingBytes;
     const result = work();

@@ -1,8 +1,9 @@
 /**
- * Makes a change at each match of a path.
+ * Applies a change to each value that a JSON path matches.
  *
- * All splices are computed before any is made. Only where matches lie within each other, or repeat, does one change depend on another.
- * Then the changes are made in rounds, and each round finds its matches again. A refusal in any round undoes the whole command.
+ * A change is a list of splices (edits of the document's text). Normally all splices are computed before any is
+ * applied. If matches are nested or repeated, one change depends on another. The changes are then made in rounds, and
+ * each round locates its matches again. An error in any round undoes the whole command.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { addAll, addTo } from '../../../common/util/add-to.ts';
@@ -125,7 +126,7 @@ export const replacement = ({ at, end }: Node, bytes: Buffer): Splice => ({ from
 
 export const insertion = (at: number, bytes: Buffer): Splice => ({ from: at, to: at, bytes });
 
-/** Adds children, which have commas between them, at the end of a container. */
+/** A splice that appends comma-separated children to an array or object. */
 export const addition = ({ end }: Node, children: Buffer, hasOthers: boolean): Splice =>
   insertion(end - 1, hasOthers ? listed([EMPTY, children]) : children);
 

@@ -1,4 +1,4 @@
-/** The commands of JSON documents, as RedisJSON 2.8 has them. */
+/** The command table rows for the JSON commands, which follow RedisJSON 2.8. */
 import { read, type Row, write } from '../../commands/row.ts';
 import type { Read } from '../../keyspace/data.ts';
 import type { Write } from '../../keyspace/write-set.ts';

@@ -26,7 +26,7 @@ function orderOfNumbers(one: Node, other: Node): number {
 
 const lengthOf = ({ at, end }: Node): number => end - at;
 
-/** `by-value`: 1 equals 1.0. The order of members does not matter. */
+/** With `by-value`, 1 equals 1.0; with `by-type`, it does not. The order of object members never matters. */
 export type Equality = 'by-value' | 'by-type';
 
 export function areEqual(one: Node, other: Node, equality: Equality, budget: Budget): boolean {
@@ -61,7 +61,9 @@ function haveSameText(one: Node, other: Node, budget: Budget): boolean {
   return nodes.textOf(one).equals(nodes.textOf(other));
 }
 
-/** Finds the child with the index or the name of another container's child. */
+/**
+ * Returns a function that maps a child of another container to the child of `container` with the same index or name.
+ */
 function counterpartsIn(container: Node, budget: Budget): (child: Node) => Node | undefined {
   const keyOf = (child: Node): number | string =>
     nodes.isArray(container) ? child.index : nodes.nameOf(child).toString('latin1');

@@ -1,6 +1,6 @@
 /**
- * The errors of JSON commands. Programs match the texts of RedisJSON, so these are the same, even where they lack
- * `ERR`.
+ * The errors of JSON commands. Clients match on RedisJSON's error messages, so the messages are copied exactly, even
+ * where they lack the `ERR` prefix.
  */
 import { fault } from '../../../common/fault.ts';
 import { Failure } from '../../../common/reply.ts';

@@ -1,4 +1,4 @@
-/** A value as a reply of RESP's own types: for `JSON.RESP`, and for the `FORMAT EXPAND` of RESP3. */
+/** Converts a JSON value to native RESP types, for `JSON.RESP` and for `FORMAT EXPAND` in RESP3. */
 import { Encoded, Pairs, type Reply, Simple } from '../../../common/reply.ts';
 import type { Gathering } from '../gathering.ts';
 import * as nodes from './document/node.ts';

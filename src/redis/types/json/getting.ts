@@ -1,4 +1,4 @@
-/** `JSON.GET` and `JSON.MGET`. Their answers are cut from the stored text. */
+/** `JSON.GET` and `JSON.MGET`. Their replies are built from slices of the stored JSON text. */
 import { key } from '../../../common/ids.ts';
 import { Failure, PerProtocol, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';

@@ -1,6 +1,6 @@
 /**
- * The commands that describe the values at a path. In RedisJSON, nearly every one treats a missing key or path
- * differently.
+ * The commands that describe the values at a path, such as `JSON.TYPE` and `JSON.ARRLEN`. As in RedisJSON, almost every
+ * command has its own way of reporting a missing key or path.
  */
 import { key } from '../../../common/ids.ts';
 import { Failure, PerProtocol, type Reply } from '../../../common/reply.ts';

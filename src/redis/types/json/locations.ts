@@ -9,7 +9,7 @@ import { detached } from './document/text.ts';
 export interface Location {
   /** The container's location, shared by all its children. Undefined for the root, whose `key` is unused. */
   readonly parent: Location | undefined;
-  /** A name as a compact string, or an index. */
+  /** The member's name as a quoted JSON string, or the element's array index. */
   readonly key: Buffer | number;
 }
 

@@ -1,4 +1,6 @@
-/** JSON Merge Patch (RFC 7396), as splices. Only the members that a patch names are looked at. */
+/**
+ * Turns a JSON Merge Patch (RFC 7396) into splices (text edits). Only the members that the patch names are examined.
+ */
 import { addAll } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Budget } from './budget.ts';
@@ -65,8 +67,8 @@ function membersOf(object: Node, budget: Budget): Map<string, Node> {
 }
 
 /**
- * The result of merging a patch into nothing: the patch without its null members. `from` is the offset of the patch, or
- * of its name.
+ * The patch without its null members, which is the result of applying it to a missing value. `from` is the offset of
+ * the patch's value, or of its member name if the result should include the name.
  */
 function withoutNulls(patch: Node, from: number, budget: Budget): Buffer {
   const nulls: Node[] = [];

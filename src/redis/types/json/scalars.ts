@@ -1,4 +1,4 @@
-/** The commands that change a number, a string or a boolean in its place. */
+/** The JSON commands that modify a number, a string or a boolean in place. */
 import { Double, PerProtocol, type Reply } from '../../../common/reply.ts';
 import { INTEGER_MAX, inRange } from '../../commands/parse/integer.ts';
 import { argument } from '../../keyspace/data.ts';

@@ -36,7 +36,7 @@ interface Assignment {
   readonly condition?: Condition;
 }
 
-/** `key path value` at this index. */
+/** Parses the three arguments `key path value`, starting at `index`. */
 const assignmentAt = (args: readonly Buffer[], index: number, condition?: Condition): Assignment => ({
   name: key(argument(args, index)),
   value: valueIn(argument(args, index + 2)),
@@ -44,7 +44,7 @@ const assignmentAt = (args: readonly Buffer[], index: number, condition?: Condit
   condition,
 });
 
-/** `FPHA` lets Redis 8.8 round the numbers of arrays to save memory. Here they stay as they were written. */
+/** The option `FPHA`, with which Redis 8.8 rounds numbers in arrays to save memory, is accepted but has no effect. */
 export const set: Write = (args, writeSet) => {
   const parser = new ArgumentParser(args, 4);
   let condition: Condition;
@@ -102,7 +102,8 @@ function locationsFor(
   const document = path.steps.length > 0 ? documentAt(name, writeSet) : undefined;
   if (document === undefined) return [];
   const target = targetIn(document, path, budget);
-  // Short buffers that are kept may share Node's pool with text that was loaded for this path, and then keep all of the pool.
+  // Count a whole slab of Node's buffer pool: a small buffer that we retain keeps its slab alive, including any
+  // document text that was loaded into the slab for this path.
   budget.lastingly(() => budget.keep(Buffer.poolSize));
   if (target.matches.length > 0) return budget.lastingly(() => locationsOf(target.matches, budget));
   return orRefuse(placeForNew(target)) && [];

@@ -1,4 +1,4 @@
-/** What nearly every JSON command begins with: its document, its path, and the values that the path matches. */
+/** Resolves the target of a JSON command: its document, its path, and the values that the path matches. */
 import { key } from '../../../common/ids.ts';
 import type { Failure, Reply } from '../../../common/reply.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
@@ -19,7 +19,7 @@ export interface Target {
   readonly budget: Budget;
 }
 
-/** A command without a path means the legacy root. */
+/** Parses an optional path argument. The default is the root in legacy syntax (`.`). */
 export const pathIn = (word: Buffer | undefined): Path | Failure =>
   word === undefined ? LEGACY_ROOT : parsePath(word);
 

@@ -45,7 +45,7 @@ export const jsonType: TypeDescriptor<'ReJSON-RL'> = {
     commands: (key, { texts }) => [{ words: ['JSON.SET', key, '$', textOf(texts)], added: 1 }],
   },
   featureOf: () => 'json',
-  // A version and one piece: pages would gain nothing.
+  // A document whose text is a single piece (after the version) would gain nothing from B+ tree pages.
   staysRecord: (record) => record.size <= 2,
   asText: { textOf, elementsOf: (text) => elementsOf(text) },
   json,

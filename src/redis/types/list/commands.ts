@@ -36,7 +36,7 @@ const lindex: Read = (args, data) => {
   return texts.at(Number(index));
 };
 
-/** What LRANGE answers and LTRIM keeps, as the ends of a slice: `name key first last`. */
+/** Parses the range of `LRANGE key first last` or LTRIM into arguments for `slice`. */
 function endsOf(args: readonly Buffer[]): readonly [from: number, to: number | undefined] | Failure {
   const first = integerOf(argument(args, 2));
   const last = integerOf(argument(args, 3));
@@ -119,7 +119,7 @@ const linsert: Write = (args, writeSet) => {
   return list.size;
 };
 
-/** `LREM key count element`: from the right if the count is below 0, and all if it is 0. */
+/** `LREM key count element`. A negative count searches from the right, and 0 removes all matches. */
 const lrem: Write = (args, writeSet) => {
   const count = integerOf(argument(args, 2));
   if (count === undefined) return notAnInteger;

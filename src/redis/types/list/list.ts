@@ -1,4 +1,4 @@
-/** A list as commands see it. Places are counted from the left. */
+/** A list as commands see it. A `place` is a zero-based index from the left. */
 import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { Packed } from '../../keyspace/packed.ts';
@@ -39,12 +39,12 @@ export class List implements Elements {
     return new ItemsOn(this.pages, textAt);
   }
 
-  /** Pushes the texts one by one, so the last text ends up outermost. */
+  /** Pushes the elements one by one, so the last of `texts` becomes the new head or tail. */
   push(end: End, texts: readonly Buffer[]): void {
     for (const text of texts) this.insert(end === 'left' ? 0 : this.size, text);
   }
 
-  /** Removes up to `count` elements from one end, and returns them, the outermost first. */
+  /** Removes up to `count` elements from one end, and returns them in the order in which they were popped. */
   pop(end: End, count: number): readonly Buffer[] {
     const { size } = this;
     const [from, to] = end === 'left' ? [0, Math.min(count, size)] : [Math.max(0, size - count), size];

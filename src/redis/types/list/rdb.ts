@@ -1,4 +1,4 @@
-/** Lists in a dump. */
+/** The RDB encodings of lists. */
 import type { Arrivals, Reading } from '../../rdb/arrivals.ts';
 import { listpack } from '../../rdb/packed/listpack.ts';
 import { ziplist } from '../../rdb/packed/ziplist.ts';

@@ -1,12 +1,12 @@
-/** Finds the places of an element in a list. */
+/** Finds the indices at which an element occurs in a list. */
 import type { Visited } from '../../keyspace/pages/items.ts';
 
 export interface Search {
   /** The match to start with: 1 is the first, 2 the second. A negative rank searches from right to left. */
   readonly rank: number;
-  /** How many places are wanted; 0: all. */
+  /** The maximum number of matches, or 0 for no limit. */
   readonly count: number;
-  /** How many elements to look at; 0: all. */
+  /** The maximum number of elements to compare, or 0 for no limit. */
   readonly lengthMax?: number;
 }
 

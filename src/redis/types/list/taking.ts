@@ -1,4 +1,4 @@
-/** The commands that take elements out of lists, and those that move them to another one. */
+/** The commands that pop elements from a list, or move them to another list. */
 import { key } from '../../../common/ids.ts';
 import { Failure, NO_LIST } from '../../../common/reply.ts';
 import { syntaxError, wrongArity } from '../../commands/errors.ts';

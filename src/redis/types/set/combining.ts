@@ -1,4 +1,4 @@
-/** Differences, intersections and unions of sets, to read or to store them. */
+/** SDIFF, SINTER and SUNION, their STORE variants, and SINTERCARD. */
 import { key } from '../../../common/ids.ts';
 import { Failure, Members } from '../../../common/reply.ts';
 import { read, type Row, write } from '../../commands/row.ts';
@@ -87,7 +87,7 @@ const reading =
   ([, ...names], data) =>
     new Members(combine(setsOf(names, data)));
 
-/** In Redis the union of intsets is built as an intset, so it is listed by value. */
+/** Redis builds the union of intsets as an intset, so that union is returned in numeric order. */
 const sunion: Read = ([, ...names], data) => {
   const sets = setsOf(names, data);
   const members = union(sets);
@@ -95,7 +95,7 @@ const sunion: Read = ([, ...names], data) => {
   return new Members(areIntsets ? addedInTurn(members, data.encodingLimits).members : members);
 };
 
-/** Whatever was at the destination is replaced. */
+/** Builds a STORE command, which overwrites the destination key, whatever its type. */
 const storing =
   (combine: Combination, arrange: Arrangement): Write =>
   (args, writeSet) => {

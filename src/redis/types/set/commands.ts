@@ -1,4 +1,4 @@
-/** The commands on sets. Those that combine several are in `combining.ts`. */
+/** The commands on sets. Unions, intersections and differences are in `combining.ts`. */
 import { key } from '../../../common/ids.ts';
 import { Failure, Members } from '../../../common/reply.ts';
 import { syntaxError } from '../../commands/errors.ts';
@@ -65,7 +65,7 @@ const srem: Write = (args, writeSet) => {
 /** `SMOVE source destination member` */
 const smove: Write = (args, writeSet) => {
   const source = setOf(args, writeSet);
-  // Redis looks at the destination only if there is a source.
+  // Redis checks the destination's type only if the source exists.
   if (source.size === 0) return 0;
   const destination = writeSet.open(key(argument(args, 2)), MemberSet);
   const member = argument(args, 3);

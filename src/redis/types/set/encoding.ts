@@ -1,13 +1,13 @@
 /**
- * How Redis would keep a set. That decides in which order clients see its members.
+ * Tracks the encoding that a set would have in Redis, because it determines the order in which clients see the members.
  *
- *     intset ── a member that is no integer ──► listpack ── too many, or a long one ──► hashtable
- *     by value                                  as they came                            in any order
+ *     intset ── a non-integer member ──► listpack ── too many members, or a long one ──► hashtable
+ *     numeric order                      insertion order                                 any order
  *
  * An intset with too many members becomes a hash table directly. A set never returns to an earlier encoding.
  *
- * A record says whether it is an intset. Earlier versions of Piazza did not mark hash tables, so without that mark the
- * encoding is inferred from the members.
+ * A stored set has flags that say whether it is an intset or a hash table. Earlier versions of Piazza did not write the
+ * hash table flag, so if that flag is not set, the encoding is inferred from the members.
  */
 import { integerOf } from '../../commands/parse/integer.ts';
 import { type EncodingLimits, exceeds } from '../../keyspace/encoding-limits.ts';

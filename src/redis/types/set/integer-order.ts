@@ -1,8 +1,9 @@
 /**
- * The order of an intset. Its members are stored as their digits, and each integer has one spelling, so they are compared as bytes.
+ * Sorts the members of an intset numerically. They are stored as canonical decimal strings, so they can be compared
+ * without parsing.
  *
- * A record is kept sorted as members are added. Pages, and records from earlier versions or from dumps, are sorted when
- * they are read.
+ * A small set (a single record) is kept sorted as members are added. Sets in B+ tree pages, and records from earlier
+ * versions or from dumps, are sorted when they are read.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { countWhile, type Packed } from '../../keyspace/packed.ts';
@@ -40,7 +41,7 @@ export function compareIntegers(one: Buffer, other: Buffer): number {
   return compareDigits(digitsOf(one), digitsOf(other));
 }
 
-/** Where a new member belongs. */
+/** The index at which to insert a new member into a sorted record. */
 export const placeFor = (record: Packed, member: Buffer): number =>
   countWhile(record.size, (place) => compareDigits(digitsAt(record, place), digitsOf(member)) < 0);
 

@@ -121,8 +121,8 @@ export class MemberSet implements Elements {
   }
 
   /**
-   * Prepares for a change, and returns the encoding. An unmarked hash table is marked now, since after the change its
-   * encoding may no longer follow from its members.
+   * Prepares for a change, and returns the encoding. If the `hashtable` encoding was only inferred from the members, it
+   * is now stored as a flag, because the change may make it impossible to infer.
    */
   #toChange(): SetEncoding {
     if (this.#encoding !== undefined) return this.#encoding;

@@ -1,4 +1,4 @@
-/** Sets in a dump. */
+/** The RDB encodings of sets. */
 import { intset } from '../../rdb/packed/intset.ts';
 import { listpack } from '../../rdb/packed/listpack.ts';
 import { type Encodings, packed, texts } from '../../rdb/values/encoding.ts';
@@ -9,7 +9,7 @@ import type { RdbForm } from '../descriptor.ts';
 const readers: Encodings = [
   [2, texts(1)],
   [11, packed(intset)],
-  // From Redis 7.2.
+  // Used since Redis 7.2.
   [20, packed(listpack)],
 ];
 

@@ -1,9 +1,9 @@
 /**
- * How a set is stored.
+ * How a set is stored: as a single record while it is small, and in B+ tree pages once it is large.
  *
  *     record   member …                        in the order of Redis (`encoding.ts`)
  *     pages    checksum and member …
- *     index    the order in which they came    while Redis would keep it as a listpack
+ *     index    the members' insertion order    while Redis would keep the set as a listpack
  */
 import { ARRIVALS, byArrival } from '../../keyspace/pages/arrivals.ts';
 import { byName, nameIn } from '../../keyspace/pages/names.ts';

@@ -19,7 +19,7 @@ const NO_FIELDS = Packed.empty(EMPTY, FIELDS);
 /** The fields and values of an entry; empty if they are damaged. */
 const fieldsAt = (page: Packed, place: number): Packed => Packed.of(page.valueAt(place), FIELDS) ?? NO_FIELDS;
 
-/** The answer of XRANGE. */
+/** The reply format of XRANGE. */
 export const asEntries: Shape<StreamRow> = {
   replyOf: (rows) => rows.map(rowReply),
   writeHeader: writeArrayHeader,
@@ -34,7 +34,7 @@ export const asEntries: Shape<StreamRow> = {
   framesAt: (page, place) => 3 + fieldsAt(page, place).size,
 };
 
-/** A reply is a bigint only if it must be. */
+/** Converts a counter for a reply: to a number if that is exact, otherwise to a signed 64-bit bigint. */
 export function countReply(count: bigint): number | bigint {
   const number = Number(count);
   return Number.isSafeInteger(number) ? number : BigInt.asIntN(64, count);

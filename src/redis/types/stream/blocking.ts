@@ -1,7 +1,8 @@
 /**
  * How the clients of XREAD and XREADGROUP block (`blocking/rule.ts`).
  *
- * Reading takes nothing from other readers, so a new entry wakes each XREAD. The consumers of a group compete, so they are a queue.
+ * XREAD does not consume entries, so a new entry wakes every blocked XREAD. The consumers of a group compete for
+ * entries, so they wait in a queue.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, isList, type Reply } from '../../../common/reply.ts';
@@ -65,7 +66,10 @@ export const readerBlocking: BlockingRule = {
  */
 const CLAIM_RETRY_MS = { min: 50, max: 1_000 };
 
-/** As in Valkey, a consumer stays blocked through these events, also if XGROUP SETID has given its group entries to read. */
+/**
+ * The keyspace events that do not wake a blocked consumer. As in Valkey, this holds even if XGROUP SETID has given the
+ * group entries to read.
+ */
 const WAKES_NO_CONSUMER: ReadonlySet<string> = new Set(
   'xgroup-setid xgroup-createconsumer xgroup-delconsumer xgroup-create xsetid xdel xtrim expire persist'.split(
     ' ',

@@ -37,7 +37,7 @@ const invalid = (what: string, command = 'XCLAIM'): Failure =>
 
 const badCount = new Failure('ERR COUNT must be > 0');
 
-/** Parses `min-idle-time`, and gives the other terms their defaults. */
+/** Parses `min-idle-time`, and sets the other claim options to their defaults. */
 const termsOf = (parser: ArgumentParser, command: string, time: Time): Terms => ({
   idleMsMin: parser.integer(invalid('min-idle-time', command)),
   deliveredAt: nowOf(time),
@@ -46,7 +46,7 @@ const termsOf = (parser: ArgumentParser, command: string, time: Time): Terms => 
   isForced: false,
 });
 
-/** One command's claims: `command key group consumer …` */
+/** Claims entries for one XCLAIM or XAUTOCLAIM command, and collects the results for its reply. */
 class Claims {
   readonly claimed: Reply[] = [];
   readonly deleted: Buffer[] = [];
@@ -186,7 +186,8 @@ const xautoclaim: Write = (args, writeSet) => {
   const claims = new Claims(stream, group, argument(args, 3), terms);
   const { claimed, deleted } = claims;
   const range = group.pendingRange({ start });
-  // The only rows that claiming removes before the next pending id are those of deleted entries.
+  // Each deleted entry has been removed from the pending list, which shifts the later ids down. Nothing else that
+  // claiming does changes their positions.
   const idAt = (seen: number): Id => stream.idAt(range.from + seen - deleted.length);
   const most = Math.min(sizeOf(range), ATTEMPTS * count);
   let seen = 0;

@@ -50,7 +50,7 @@ function deletionOf(args: readonly Buffer[], from: number): Deletion | Failure {
   return parser.finish({ policy: policy ?? 'keepref', words });
 }
 
-/** What is answered for each id. */
+/** The result codes that XDELEX and XACKDEL return for each id. */
 const MISSING = -1;
 const DELETED = 1;
 const KEPT = 2;
@@ -67,7 +67,7 @@ function deleterOf(stream: Stream, policy: Policy): (id: Id) => number {
   };
 }
 
-/** XDELEX, or XACKDEL, which deletes only what it has acknowledged. */
+/** Builds XDELEX, or XACKDEL if `isOfGroup`. XACKDEL deletes only the entries that it has acknowledged. */
 const deleteBy =
   (isOfGroup: boolean): Write =>
   (args, writeSet) => {

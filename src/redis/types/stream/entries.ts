@@ -40,7 +40,7 @@ const givenId = new Failure('ERR syntax error, IDMP/IDMPAUTO can be used only wi
 const exhausted = new Failure('ERR The stream has exhausted the last possible ID, unable to add more items');
 const entryTooLarge = fault('LIMIT', 'the fields and values of an entry have at most 129 MiB together');
 
-/** `*`, `ms-*`, or a whole id. */
+/** The id argument of XADD: `*`, `ms-*`, or a complete id. */
 type WantedId = 'any' | { readonly id: Id; readonly isWhole: boolean };
 
 interface Addition {
@@ -72,7 +72,7 @@ function additionOf(args: readonly Buffer[], { isFromSource }: WriteSet): Additi
     else if (parser.take('nomkstream')) mayCreate = false;
     else if (!takeTrimming(parser, trimming)) wanted = parser.check(wantedIdOf(parser.bytes()));
   }
-  // During a move from Redis, the source sends the id that it generated, so an explicit id is allowed.
+  // During a live migration from Redis, the source sends the id that it generated, so an explicit id is allowed.
   if (idempotence !== undefined && typeof wanted === 'object' && !isFromSource) parser.fail(givenId);
   parser.check(checkTrimming(trimming, false));
   const fields = takeFields(parser, wanted);
@@ -120,8 +120,8 @@ function add(stream: Stream, { name, wanted, fields, trimming }: Addition, write
 }
 
 /**
- * Adds an entry unless it is a duplicate. During a move from Redis, the source has already decided that by its own
- * clock: it sends `*` instead of an id only for a duplicate.
+ * Adds an entry unless it is a duplicate. During a live migration from Redis, the source server has already checked for
+ * duplicates, using its own clock. It sends `*` for a duplicate, and an explicit id otherwise.
  */
 function addOnce(
   stream: Stream,

@@ -1,4 +1,4 @@
-/** XGROUP: makes, moves and deletes consumer groups and their consumers. */
+/** XGROUP: creates and deletes consumer groups and their consumers, and sets a group's last delivered id. */
 import { key } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { notAnInteger } from '../../commands/errors.ts';
@@ -28,7 +28,7 @@ interface Options {
   readonly entriesRead: bigint;
 }
 
-/** What follows `XGROUP CREATE|SETID key group id`. */
+/** Parses the options after `XGROUP CREATE|SETID key group id`. */
 function optionsOf(args: Args, isCreate: boolean): Options | Failure {
   const parser = new ArgumentParser(args, 5);
   let mayCreate = false;

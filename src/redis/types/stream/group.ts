@@ -1,8 +1,9 @@
 /**
  * A consumer group of a stream. The object caches nothing but the group's name, so it is never out of date.
  *
- * Invariant (`layout.ts` has the row numbers): each pending id has a row 03, which names its consumer, and a row 04
- * under that consumer, who has a row 02. After XNACK the id has no consumer, and its row 04 holds its turn instead.
+ * Invariant (see `layout.ts` for the kinds of rows): each pending id has a `pending` row, which names its consumer, and
+ * an `owned` row, which indexes the id by that consumer. The consumer has a `consumer` row. After XNACK the id has no
+ * consumer, and its `owned` row indexes it by its position in the queue of released ids (its turn).
  */
 import { invariant } from '../../../common/invariant.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -43,7 +44,7 @@ export interface Selection {
 
 const ROWS_AT_ONCE = 4_096;
 
-/** Looking up one row takes as long as scanning this many. */
+/** The cost of looking up one row, as a number of scanned rows. */
 const ROWS_A_SEARCH = 16;
 
 /** Whether scanning all pending ids is faster than looking up each id of one consumer. */
@@ -64,7 +65,7 @@ export class Group {
     return decodePosition(this.#existing(keyOf(ROW.group, this.name)));
   }
 
-  /** Also creates the group if it does not exist. */
+  /** Stores how far the group has read, and creates the group if it does not exist. */
   setPosition(position: Position): void {
     this.#rows.put(keyOf(ROW.group, this.name), encodePosition(position));
   }
@@ -84,13 +85,13 @@ export class Group {
     return rows.map(([key, value]) => ({ name: namesIn(key, 2)[1] ?? EMPTY, ...decodeActivity(value) }));
   }
 
-  /** Undefined if there is no such consumer. */
+  /** When a consumer was last seen and last active, or undefined if the consumer does not exist. */
   activityOf(consumer: Buffer): Activity | undefined {
     const value = this.#rows.get(keyOf(ROW.consumer, this.name, consumer));
     return value && decodeActivity(value);
   }
 
-  /** Also creates the consumer if it does not exist. */
+  /** Stores a consumer's activity times, and creates the consumer if it does not exist. */
   setActivity(consumer: Buffer, activity: Activity): void {
     this.#rows.put(keyOf(ROW.consumer, this.name, consumer), encodeActivity(activity));
   }
@@ -107,7 +108,7 @@ export class Group {
     return sizeOf(owned);
   }
 
-  /** The ranges of consecutive pending rows (03) that belong to this consumer. */
+  /** The ranges of consecutive `pending` rows that belong to this consumer. */
   #runsOf(consumer: Buffer): Range[] {
     const runs: { from: number; to: number }[] = [];
     this.#rows.pages.visit(this.pendingRange(), (page, from, to, before) => {
@@ -179,7 +180,7 @@ export class Group {
     );
   }
 
-  /** Undefined if the id is not pending. */
+  /** The latest delivery of an id, or undefined if the id is not pending. */
   deliveryOf(id: Id): Delivery | undefined {
     const value = this.#rows.get(withId(this.#pendingPrefix, id));
     return value && decodeDelivery(value);

@@ -37,7 +37,10 @@ export const partsOf = (id: Id): readonly [ms: bigint, sequence: bigint] => [
   id.readBigUInt64BE(PART_BYTES),
 ];
 
-/** Returns how far the part of an id at `at` is above that at `baseAt`. A difference of more than 53 bits is rounded. */
+/**
+ * Subtracts two 64-bit halves of ids: the u64 in `base` at `baseAt` from the u64 in `bytes` at `at`. A difference of
+ * more than 53 bits is rounded.
+ */
 export const partAbove = (bytes: Buffer, at: number, base: Id, baseAt: number): number =>
   (bytes.readUInt32BE(at) - base.readUInt32BE(baseAt)) * WORD +
   (bytes.readUInt32BE(at + 4) - base.readUInt32BE(baseAt + 4));
@@ -74,7 +77,7 @@ function partAt(id: Id, at: number): number | bigint {
 
 export const idText = (id: Id): Buffer => Buffer.from(`${partAt(id, 0)}-${partAt(id, PART_BYTES)}`, 'latin1');
 
-/** Redis also takes blanks, a plus sign and zeros before each number. */
+/** The syntax of an id. Like Redis, it allows white space, a plus sign and leading zeros before each number. */
 const SPELLING = /^[\t-\r ]*\+?(\d+)(?:-[\t-\r ]*\+?(\d+))?$/;
 const SPELLING_BYTES_MAX = 127;
 

@@ -1,4 +1,4 @@
-/** XINFO: a stream, its groups and their consumers. Instants are those of the wall clock. */
+/** XINFO: describes a stream, its groups and their consumers. Timestamps are reported in wall-clock time. */
 import { Failure, Pairs, type Reply } from '../../../common/reply.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { isWord } from '../../commands/parse/word.ts';
@@ -77,7 +77,7 @@ function briefly(stream: Stream, data: Data): Reply {
   ]);
 }
 
-/** `count`: how many entries are shown, and how many pending ids of each group and each consumer. */
+/** The reply of `XINFO STREAM … FULL`. `count` limits the entries, and the pending ids of each group and consumer. */
 function fully(stream: Stream, count: number, data: Data): Reply {
   const { aheadMs } = data;
   const { summary } = stream;

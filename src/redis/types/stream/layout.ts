@@ -1,21 +1,21 @@
 /**
- * How a stream is stored: as one sorted map of rows, both in a record and on pages.
+ * How a stream is stored: as one sorted map of key-value rows, in a single record or in B+ tree pages.
  *
- *     00                     → id: the last one, as of the last removal │ id: the highest deleted one │ u64 entries removed
- *     00 01                  → u32 seconds │ u32 messages: how much is remembered of a producer │ u64 added │ u64 duplicates
+ *     00                     → last id, as of the last removal │ highest deleted id │ u64 entries removed
+ *     00 01                  → u32 seconds │ u32 messages (deduplication limits) │ u64 added │ u64 duplicates
  *     00 02 producer message → id
  *     00 03 producer id, and the bytes of the message → nothing
- *     01 group               → id: the last delivered one │ i64 entries read (-1: not known)
+ *     01 group               → last delivered id │ i64 entries read (-1: unknown)
  *     02 group consumer      → f64 seen │ f64 active (-1: never)
- *     03 group id            → f64 delivered │ i64 how often │ consumer
- *                              after XNACK: f64 -Infinity │ i64 how often │ f64 turn
+ *     03 group id            → f64 delivery time │ i64 delivery count │ consumer
+ *                              after XNACK: f64 -Infinity │ i64 delivery count │ f64 turn (queue position)
  *     04 group consumer id   → nothing
  *     04 group 00 02 turn id → nothing, after XNACK
  *     05 id                  → field, value … as the texts of a record
  *
- * In a name a zero byte is written `00 01`, and `00 00` ends the name, so rows sort by name. Times are stamps of the
- * partition. Entries come last, and adding one leaves row 00 alone, so it writes only the pages on the path to the last
- * leaf.
+ * In a name, a zero byte is escaped as `00 01`, and `00 00` ends the name, so rows sort by name. Times use the
+ * partition's clock. Entries sort last, and adding an entry does not update row 00, so XADD writes only the pages on
+ * the path to the last leaf.
  */
 import { roomFor } from '../../../common/util/short-copy.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -117,7 +117,7 @@ export const decodePosition = (value: Buffer): Position => ({
   entriesRead: value.readBigInt64BE(ID_BYTES),
 });
 
-/** When a consumer last asked, and when it last got something. */
+/** When a consumer last tried to read or claim entries, and when it last received any. */
 export interface Activity {
   readonly seenAt: number;
   readonly activeAt: number;
@@ -135,12 +135,12 @@ export const decodeActivity = (value: Buffer): Activity => ({
   activeAt: value.readDoubleBE(TIME_BYTES),
 });
 
-/** The latest delivery of a pending entry, which is one that is not acknowledged yet. */
+/** The latest delivery of a pending (unacknowledged) entry. */
 export interface Delivery {
   readonly consumer: Buffer;
   readonly deliveredAt: number;
   readonly count: bigint;
-  /** Set only after XNACK, when the entry has no consumer. Such entries are claimed in the order of their turns. */
+  /** The entry's position in the queue of entries that XNACK has released, which are claimed in this order. */
   readonly turn?: number;
 }
 
@@ -159,7 +159,7 @@ export const isTurn = (turn: unknown): turn is number => Number.isInteger(turn) 
 /** Increments a delivery count. The maximum, which `XNACK … FATAL` sets, stays unchanged. */
 export const countedOnce = (count: bigint): bigint => (count < INTEGER_MAX ? count + 1n : count);
 
-/** Stands in a key for a missing consumer. No real name is encoded like this. */
+/** Replaces the consumer's name in the key of an unowned pending id. No real name has this encoding. */
 const NO_CONSUMER = Buffer.of(0, 2);
 
 /** The key prefix of a group's rows 04 for pending ids that have no consumer. */

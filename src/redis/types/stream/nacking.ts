@@ -1,5 +1,5 @@
 /**
- * XNACK of Redis 8.8: a consumer gives pending entries back. They belong to nobody then, and can be claimed at once.
+ * XNACK of Redis 8.8: a consumer releases pending entries. They then have no owner, and can be claimed at once.
  *
  *     XNACK key group SILENT|FAIL|FATAL IDS count id … [RETRYCOUNT count] [FORCE]
  */

@@ -1,9 +1,12 @@
-/** A node of Redis has the names of its first entry's fields. An entry with the same names stores only its values. */
+/**
+ * Compares the field names of stream entries. Redis stores entries in listpack nodes. Each node holds the field names
+ * of its first entry, and entries with the same names store only their values.
+ */
 import { noteProgress } from '../../../common/progress.ts';
 import { lengthAt } from '../../keyspace/record.ts';
 import { decodeFields } from './layout.ts';
 
-/** Beyond this length, a call of Node's comparison is faster than a loop. */
+/** For names longer than this, `Buffer.equals` is faster than a loop. */
 const LOOP_BYTES_MAX = 64;
 
 export const namesOf = (fields: Buffer): readonly Buffer[] =>

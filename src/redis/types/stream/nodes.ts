@@ -35,7 +35,7 @@ const ENTRY_BYTES = 4;
 
 const USUAL_ID_BYTES = 5;
 
-/** A limit of 0 means none. */
+/** The effective node limits. A configured limit of 0 means unlimited. */
 const inForce = ({ entries, bytes }: NodeLimits): NodeLimits => ({
   entries: entries || Infinity,
   bytes: Math.min(bytes || Infinity, NODE_BYTES_MAX),
@@ -44,7 +44,10 @@ const inForce = ({ entries, bytes }: NodeLimits): NodeLimits => ({
 const bytesOf = (texts: readonly Buffer[]): number =>
   texts.reduce((sum, text) => sum + packedTextBytes(text, 0, text.length), 0);
 
-/** A node measures entries where they are on their pages, since each XADD with `~` may go through the whole first node. */
+/**
+ * Computes the size of the node that Redis would build. Entries are measured in place, without decoding them, because
+ * each XADD with `~` may go through the whole first node.
+ */
 class StreamNode {
   #entries = 0;
   #bytes: number;
@@ -52,7 +55,7 @@ class StreamNode {
   readonly #base: Id;
   readonly #names: readonly Buffer[];
 
-  /** The entry at this place begins the node, and gives it its id and its names. */
+  /** Starts a node with the entry at index `place`, which provides the node's base id and field names. */
   constructor(page: Packed, place: number, limits: NodeLimits) {
     this.#limits = limits;
     this.#base = idIn(page.textAt(place));
@@ -61,7 +64,7 @@ class StreamNode {
     this.add(page, place);
   }
 
-  /** Returns false if the node had no room for the entry. As in Redis, that goes by the plain lengths of its texts. */
+  /** Adds an entry, and returns whether it fitted. Like Redis, the check uses the entry's unencoded string lengths. */
   add(page: Packed, place: number): boolean {
     const { bytes } = page;
     const next = { at: page.valueStartAt(place) };
@@ -90,8 +93,8 @@ class StreamNode {
 }
 
 /**
- * Returns how many entries the first node has lost, if that ends it within `most` entries. The loss can be told only where nodes end
- * by their number of entries.
+ * The number of entries already removed from the first node, or 0 if that node does not end within the next `most`
+ * entries. Also 0 if nodes reach their byte limit before their entry limit, because the number is then unknown.
  */
 function goneFromFirst(stream: Stream, most: number, { entries, bytes }: NodeLimits): number {
   const gone = entries === Infinity ? 0 : Number(stream.head.removed % BigInt(entries));

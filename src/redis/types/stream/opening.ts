@@ -1,4 +1,4 @@
-/** How commands find and make streams and consumers. */
+/** Helpers with which commands open or create streams and consumers. */
 import { key } from '../../../common/ids.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
@@ -20,13 +20,14 @@ export function create(stream: Stream, writeSet: WriteSet): void {
 }
 
 /**
- * Idle times use the partition's clock. With the wall clock, a new owner might find all pending entries idle at once.
+ * The current time for computing idle times. It comes from the partition's clock: with the wall clock, all pending
+ * entries might suddenly look idle after a failover.
  */
 export const nowOf = ({ now }: Time): number => Math.floor(now);
 
 /**
- * The minimum interval between updates of the seen time of a consumer that gets nothing. Otherwise each poll would
- * write to every replica's disk.
+ * The minimum interval between updates of a consumer's `seenAt` while its reads return nothing. Otherwise each poll
+ * would write to every replica's disk.
  */
 const SEEN_MS = 1_000;
 

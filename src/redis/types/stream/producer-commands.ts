@@ -138,7 +138,7 @@ const xidmprecord: Write = (args, writeSet) => {
   if (flaw !== undefined) return flaw;
   const stream = streamAt(args, writeSet);
   if (!stream.exists) return noSuchKey;
-  // The source Redis of a move also remembers messages whose entries have been trimmed.
+  // In a live migration the entry may be missing, because the source Redis keeps the message ids of trimmed entries.
   if (!stream.has(id) && !writeSet.isFromSource) return noMessage;
   const known = stream.producers.idOf({ producer, name }, writeSet);
   if (known?.equals(id) === true) return OK;

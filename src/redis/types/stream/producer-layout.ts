@@ -1,4 +1,7 @@
-/** The rows in which a stream remembers the messages of idempotent producers. They lie behind row 00 (`layout.ts`). */
+/**
+ * The rows in which a stream remembers the messages of idempotent producers, to detect duplicates. They sort directly
+ * after the stream's head row (`layout.ts`).
+ */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { type Id, ID_BYTES } from './id.ts';
 import { HEAD_KEY, keyOf, namesIn, ROW, type StreamRow } from './layout.ts';
@@ -14,7 +17,7 @@ export const producerKey = (kind: number, ...names: readonly Buffer[]): Buffer =
 export const SETTINGS_KEY = producerKey(PRODUCER_ROW.settings);
 
 export interface ProducerSettings {
-  /** For how long a message is remembered, by the time in its entry's id. */
+  /** How long a message is remembered, counted from the timestamp in its entry's id. */
   readonly seconds: number;
   /** The maximum number of remembered messages per producer. */
   readonly messagesMax: number;

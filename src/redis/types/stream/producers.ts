@@ -1,10 +1,11 @@
 /**
- * What a stream remembers of idempotent producers: which entry each of their latest messages has become (protocol X9).
+ * A stream's deduplication table for idempotent producers. It maps each producer's recent messages to the ids of the
+ * entries that were added for them (protocol X9).
  *
  * An expired message counts as forgotten. Its rows are deleted lazily, when any producer adds later messages.
  *
- * Invariant (`layout.ts` has the row numbers): each row 00 02 has one row 00 03, and a stream with such rows has row 00
- * 01.
+ * Invariant (see `producer-layout.ts`): each `message` row has exactly one `order` row, and a stream with any of these
+ * rows also has a `settings` row.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -32,8 +33,8 @@ const MESSAGES = producerKey(PRODUCER_ROW.message);
 const ORDER = producerKey(PRODUCER_ROW.order);
 
 /**
- * The number of random messages that are checked for expiry per new message. This keeps expired messages to about a
- * quarter of all, at most.
+ * The number of random messages that are checked for expiry per new message. As a result, at most about a quarter of
+ * the stored messages are expired.
  */
 const SAMPLES = 4;
 
@@ -64,7 +65,10 @@ export class Producers {
     return id === undefined || isBelow(id, this.#firstLiveId(time)) ? undefined : id;
   }
 
-  /** Remembers and counts a message. Forgets some expired messages, and the producer's oldest if it is at its limit. */
+  /**
+   * Remembers and counts a message. Also evicts some expired messages, and the producer's oldest message if the
+   * producer has reached its limit.
+   */
   add(message: Remembered, time: Time & { readonly random: Prng }): void {
     const { settings } = this;
     this.setSettings({ ...settings, added: settings.added + 1n });

@@ -77,7 +77,7 @@ function takeOption(parser: ArgumentParser, options: ReadOptions, isOfGroup: boo
   } else parser.fail();
 }
 
-/** Where the keys begin; 0 if there are none. A group or a consumer may be named `streams`, too. */
+/** The index of the first key, or 0 if there is no STREAMS. Skips GROUP's arguments, which may be `streams`, too. */
 export function firstStreamIn(args: readonly Buffer[]): number {
   for (let place = 1; place < args.length; place += 1) {
     const word = args[place] ?? EMPTY;

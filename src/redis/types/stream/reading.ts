@@ -1,4 +1,4 @@
-/** XREAD and XREADGROUP at the owner. They answer nil if there is nothing; how their clients block is in `blocking.ts`. */
+/** Evaluates XREAD and XREADGROUP. They return nil if there are no entries; BLOCK is handled in `blocking.ts`. */
 import { key } from '../../../common/ids.ts';
 import { scaledToMemory } from '../../../common/memory-limit.ts';
 import { Failure, NO_LIST, Pairs, type Reply } from '../../../common/reply.ts';
@@ -20,7 +20,7 @@ import { firstOf } from './sorted-rows.ts';
 import { Stream } from './stream.ts';
 
 /**
- * The most that one XREADGROUP reads from a stream, though always at least one entry. The limit is low because each
+ * The limit on what one XREADGROUP reads from a stream; one entry is always allowed. The limit is low because each
  * delivery is stored, and so is the reply.
  */
 const READ_MAX = { elements: 131_072, bytes: 16 << 20 };
@@ -65,8 +65,8 @@ function entriesBehind(
 }
 
 /**
- * The limit for the fields and values in an XREAD reply. Each is an object, and short ones take far more memory than
- * their bytes.
+ * The maximum number of fields and values in an XREAD reply. Each needs a Buffer object, which takes far more memory
+ * than a short string's bytes.
  */
 const TEXTS_MAX = 8 << 20;
 
@@ -156,7 +156,7 @@ function deliverNew(
   );
 }
 
-/** With CLAIM an entry also says for how long it was idle, and how often it was delivered before. */
+/** An entry in a reply with CLAIM, which also includes the entry's idle time and its previous delivery count. */
 const claimReply = (id: Id, fields: Buffer, idleMs: number, count: bigint): Reply => [
   idText(id),
   decodeFields(fields),
@@ -189,7 +189,7 @@ function claimIdle(
   return entries;
 }
 
-/** An entry that was deleted meanwhile has nil for its fields. */
+/** Redelivers a consumer's pending entries. An entry that has been deleted is returned with nil for its fields. */
 function deliverAgain(
   { stream, group }: Source,
   start: Id,

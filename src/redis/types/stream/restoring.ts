@@ -5,7 +5,7 @@
  * Redis's own commands would take a write for each entry. They also cannot make the id of a deleted entry pending once
  * later entries exist, and in a dump the entries come before the pending ids.
  *
- * Invariant: whatever rows a client sends, the stream is one that commands could have made.
+ * Invariant: rows are validated, so a client can only build a stream that ordinary commands could have built.
  */
 import { Failure, OK } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -65,7 +65,7 @@ const areFields = ({ length }: readonly Buffer[]): boolean => length > 0 && leng
 const isDelivery = ({ deliveredAt, turn }: Delivery): boolean =>
   turn === undefined ? Number.isSafeInteger(deliveredAt) : isTurn(turn);
 
-/** The valid shape of each kind of row. Rows 04 are derived from rows 03, and are not sent. */
+/** The valid shape of each kind of row. Clients do not send `owned` rows, which are derived from `pending` rows. */
 const SHAPES: Readonly<Record<number, Shape>> = {
   [ROW.head]: {
     names: 0,
@@ -90,7 +90,7 @@ const SHAPES: Readonly<Record<number, Shape>> = {
   [ROW.entry]: { names: 0, hasId: true, isValue: (value) => areFields(decodeFields(value)) },
 };
 
-/** Validates a row about producers. Rows 00 03 are derived from rows 00 02, and are not sent. */
+/** Validates a row about producers. Clients do not send `order` rows, which are derived from `message` rows. */
 function isSoundOfProducers(row: StreamRow, has: (key: Buffer) => boolean): boolean {
   const [key, value] = row;
   if (key.equals(SETTINGS_KEY)) return value.length === SETTINGS_BYTES && areInBounds(decodeSettings(value));
@@ -101,7 +101,7 @@ function isSoundOfProducers(row: StreamRow, has: (key: Buffer) => boolean): bool
   return isNamed && value.length === ID_BYTES && messageKey(message).equals(key) && has(SETTINGS_KEY);
 }
 
-/** `has`: whether there is a row with this key by now. */
+/** Validates a row. `has` returns whether a key is in the stream, or among the command's earlier rows. */
 function isSound([key, value]: StreamRow, has: (key: Buffer) => boolean): boolean {
   const kind = key[0] ?? -1;
   const shape = SHAPES[kind];

@@ -1,4 +1,7 @@
-/** The rows of a stream (`layout.ts`) by key and by place, whether they are in a record or on pages. */
+/**
+ * Accesses a stream's sorted key-value rows (`layout.ts`) by key or by position ("place"), whether they are stored in a
+ * single record or in B+ tree pages.
+ */
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { countWhile, Packed } from '../../keyspace/packed.ts';
@@ -69,7 +72,7 @@ export class SortedRows {
     return this.placeOf(Buffer.concat([key, Buffer.of(0)]));
   }
 
-  /** The rows whose keys begin with this kind, or with this kind and these names. */
+  /** The rows whose keys start with `prefix`, which is a row kind, optionally followed by encoded names. */
   rangeOf(prefix: Buffer): Range {
     const above = Buffer.from(prefix);
     above[above.length - 1] = (above.at(-1) ?? 0) + 1;

@@ -38,8 +38,8 @@ export const noTrimming = (): Trimming => ({
 });
 
 /**
- * The default LIMIT of `~`: a number of nodes, capped at `entries`. `withoutNodes` applies if nodes have no entry
- * limit.
+ * The default LIMIT of `~` is as many entries as fill `nodes` nodes, but at most `entries`. If nodes have no entry
+ * limit, the default is `withoutNodes`.
  */
 const PRESET_LIMIT = { nodes: 100, entries: 1_000_000, withoutNodes: 10_000 };
 
@@ -82,7 +82,7 @@ export function checkTrimming(
   return limit !== undefined && !isApproximate ? exactLimit : undefined;
 }
 
-/** Returns how many entries it has removed. */
+/** Trims the stream, and returns the number of removed entries. */
 export function trim(stream: Stream, trimming: Trimming, nodes: NodeLimits): number {
   const { threshold, policy } = trimming;
   if (threshold === undefined) return 0;
@@ -135,7 +135,10 @@ function cutAcknowledged(stream: Stream, among: Range, count: number, limit: num
   return removed;
 }
 
-/** The position that the entry of the group's first pending id from `start` on has, or would have if it was deleted. */
+/**
+ * Finds the group's first pending id at or after `start`, and returns the position of that id among the stream's
+ * entries, even if its entry was deleted. Returns Infinity if there is no such id.
+ */
 function nextPendingPlace(stream: Stream, group: Group, start: Id): number {
   const pending = group.pendingRange({ start });
   return sizeOf(pending) === 0 ? Infinity : stream.placeOf(stream.idAt(pending.from));

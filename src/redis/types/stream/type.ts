@@ -1,4 +1,4 @@
-/** The descriptor of streams. Their rows are in `layout.ts`. */
+/** The type descriptor for streams. `layout.ts` describes the rows in which a stream is stored. */
 import { PAIRS } from '../../keyspace/record.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import { runsOf } from '../restore-commands.ts';
@@ -16,7 +16,7 @@ const isDerived = (key: Buffer): boolean =>
 export const streamType: TypeDescriptor<'stream'> = {
   code: 5,
   layout: PAIRS,
-  // No check for duplicates is needed: `StreamBuilder` has already made stricter ones (`dumps/contents.ts`).
+  // Skip the generic check for duplicates: `StreamBuilder` validates more strictly (`dumps/contents.ts`).
   isUnique: false,
   outgrows: undefined,
   inOrder: (record) =>

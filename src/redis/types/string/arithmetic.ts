@@ -1,4 +1,4 @@
-/** The two kinds of numbers with which INCREX counts: integers of 64 bits, and long doubles. */
+/** The arithmetic of INCREX, on 64-bit integers and on long doubles. */
 import { Double, Failure, type Reply } from '../../../common/reply.ts';
 import { notAFloat, notAnInteger } from '../../commands/errors.ts';
 import { inRange, INTEGER_MAX, INTEGER_MIN, integerOf } from '../../commands/parse/integer.ts';
@@ -23,7 +23,9 @@ export interface Arithmetic<N> {
   readonly most: N;
   /** The name of the keyspace event. */
   readonly event: string;
-  /** The error if the increment that reaches a bound is itself out of range. */
+  /**
+   * The error when the applied increment (the new value minus the old) is out of range, as can happen with SATURATE.
+   */
   readonly overflow: Failure;
   stepOf(bytes: Buffer): N | Failure;
   boundOf(bytes: Buffer, option: string): N | Failure;

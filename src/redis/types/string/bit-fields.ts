@@ -3,7 +3,7 @@
  *
  *     BITFIELD key [GET type offset | SET type offset value | INCRBY type offset step | OVERFLOW WRAP | SAT | FAIL] …
  *
- * A type is like `u8` or `i64`. The offset `#3` is three times its width.
+ * A type is written like `u8` or `i64`. An offset such as `#3` means three times the type's width.
  */
 import { key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -122,7 +122,7 @@ function perform(string: WritableString, operation: Operation): Reply {
   return kind === 'set' ? before : result;
 }
 
-/** How long the string must be for all changes; 0 if there are none. */
+/** The string length that the SET and INCRBY operations need, or 0 if there are only GET operations. */
 const lengthFor = (operations: readonly Operation[]): number =>
   operations.reduce((most, { kind, field }) => (kind === 'get' ? most : Math.max(most, endOf(field))), 0);
 

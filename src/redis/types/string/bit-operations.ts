@@ -1,6 +1,6 @@
 /**
- * BITOP. Sources that are absent, or shorter than the longest, are padded with zeros. A long result is computed one
- * stretch at a time.
+ * BITOP. Sources that are absent, or shorter than the longest, are padded with zeros. A long result is computed in
+ * fixed-size chunks ("stretches").
  */
 import { type Key, key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -21,13 +21,10 @@ type Combine = (a: number, b: number) => number;
 /** A stretch of one source. The stretches of all sources have the same length. */
 type Words = Int32Array;
 
-/**
- * Combines the stretches of one or more sources, and may overwrite them. Each is read only when the iteration reaches
- * it.
- */
+/** Combines one stretch from each source, and may overwrite the inputs. `sources` loads the stretches lazily. */
 type Operation = (sources: Iterable<Words>) => Words;
 
-/** The length of a stretch: a multiple of both the piece size and the word size. */
+/** The length of a stretch: a multiple of the word size, and of the size of the pieces that store a long string. */
 const STRETCH_BYTES = 64 * PIECE_BYTES;
 
 const NO_WORDS = new Int32Array(0);
@@ -37,7 +34,7 @@ const or: Combine = (a, b) => a | b;
 const xor: Combine = (a, b) => a ^ b;
 const onlyFirst: Combine = (a, b) => a & ~b;
 
-/** Changes `result`, and returns it. */
+/** Combines `source` into `result` in place, and returns `result`. */
 function merge(result: Words, source: Words, combine: Combine): Words {
   noteProgress();
   for (let place = 0; place < result.length; place += 1)

@@ -38,7 +38,7 @@ const bitAt = (bytes: Buffer, offset: number): number =>
 
 const byteAt = (string: StringBytes, place: number): number => string.slice(place, place + 1)[0] ?? 0;
 
-/** The byte that has this bit, and the mask for it there. */
+/** Converts a bit offset to a byte index and a bit mask. */
 const locationOf = (offset: number): readonly [place: number, mask: number] => [
   Math.floor(offset / BITS),
   0x80 >> (offset % BITS),
@@ -117,7 +117,10 @@ const bitcount: Read = (args, data) => {
   return count;
 };
 
-/** `goesOn` gets each stored piece, the part of the span within it, and the offset of its first bit. */
+/**
+ * Calls `goesOn` for each stored piece of the string that overlaps the span, until it returns false. Its arguments are
+ * the piece, the span relative to the piece, and the piece's bit offset in the string.
+ */
 function visitPieces(
   string: StringBytes,
   { first, last }: Span,
@@ -185,7 +188,7 @@ function firstZeroIn(string: StringBytes, whole: Span): number {
 function firstOf(bit: 0 | 1, value: Buffer, { first, last }: Span): number {
   const dull = bit === 1 ? 0x00 : 0xff;
   for (let offset = first; offset <= last; offset += 1) {
-    // Skip whole bytes that do not contain such a bit.
+    // Skip whole bytes that do not contain the wanted bit.
     while (offset % BITS === 0 && offset + BITS <= last + 1 && value[offset / BITS] === dull) offset += BITS;
     if (offset <= last && bitAt(value, offset) === bit) return offset;
   }

@@ -1,9 +1,9 @@
 /**
- * INCREX of Redis 8.8: a counter with bounds and an expiry time. It answers the new value, and what was really added.
+ * INCREX of Redis 8.8: a counter with bounds and an expiry time. It returns the new value and the applied increment.
  *
  *     INCREX key [BYINT step | BYFLOAT step] [LBOUND least] [UBOUND most] [SATURATE] [EX|PX|EXAT|PXAT time [ENX] | PERSIST]
  *
- * A sum beyond a bound changes nothing, not even the expiry time. With SATURATE the bound is stored in its place.
+ * If the sum is out of bounds, nothing changes, not even the expiry time. With SATURATE the sum is clamped instead.
  */
 import { type Key, key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
@@ -33,7 +33,7 @@ const STEPS = ['byint', 'byfloat'] as const;
 const crossedBounds = new Failure("ERR LBOUND can't be greater than UBOUND");
 const noTime = new Failure('ERR ENX flag requires an expiration');
 
-/** No option may come twice. */
+/** Parses the options. A repeated option is a syntax error. */
 function optionsOf(args: readonly Buffer[]): Options | Failure {
   const parser = new ArgumentParser(args, 2);
   const options: Options = { isFloat: false, saturates: false, expiry: undefined, keepsTime: false };

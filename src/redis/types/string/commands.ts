@@ -1,4 +1,4 @@
-/** The rows of all commands on strings. */
+/** The command table rows for all string commands. */
 import type { Row } from '../../commands/row.ts';
 import { bitFields } from './bit-fields.ts';
 import { bitOperations } from './bit-operations.ts';

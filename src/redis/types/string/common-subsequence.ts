@@ -78,7 +78,8 @@ function optionsOf(words: readonly Buffer[]): Options | Failure {
 }
 
 /**
- * For the first i bytes of `a`, a row with a bit for each byte of `b`. The bit is 0 if that byte makes the common subsequence longer.
+ * The dynamic programming table. Row i is for the first i bytes of `a`, and has a bit for each byte of `b`. The bit is
+ * 0 if including that byte of `b` makes the LCS longer.
  */
 class Table {
   readonly #bits: Uint8Array;
@@ -102,13 +103,13 @@ class Table {
     }
   }
 
-  /** Whether the first `i` bytes of `a` have more in common with the first `j` of `b` than with one fewer. */
+  /** Whether the LCS of `a[0..i)` and `b[0..j)` is longer than the LCS of `a[0..i)` and `b[0..j-1)`. */
   grows(i: number, j: number): boolean {
     return (((this.#bits[i * this.#rowBytes + ((j - 1) >> 3)] ?? 0) >> ((j - 1) & 7)) & 1) === 0;
   }
 }
 
-/** A bit for each byte of the text, which is 1 where it is this byte. */
+/** A bit mask of the positions at which `byte` occurs in `text`. */
 function matchesOf(byte: number, text: Buffer): Uint8Array {
   const bits = new Uint8Array(Math.ceil(text.length / 8));
   for (let at = text.indexOf(byte); at !== -1; at = text.indexOf(byte, at + 1)) {
@@ -125,7 +126,7 @@ interface Piece {
   size: number;
 }
 
-/** Goes through the table from its end, so the last piece comes first. */
+/** Finds the runs that make up the LCS by backtracking through the table, so the last run comes first. */
 function piecesOf(a: Buffer, b: Buffer): readonly Piece[] {
   const table = new Table(a, b);
   const pieces: Piece[] = [];

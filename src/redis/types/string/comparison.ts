@@ -1,4 +1,4 @@
-/** The conditions of SET and DELEX on what a key holds, and DIGEST, which hashes a value to 16 hex digits. */
+/** The conditions IFEQ, IFNE, IFDEQ and IFDNE of SET and DELEX, and DIGEST, which hashes a value to 16 hex digits. */
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import type { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -9,7 +9,7 @@ import { xxh64 } from '../xxh3.ts';
 
 const NAMES = ['ifeq', 'ifne', 'ifdeq', 'ifdne'] as const;
 
-/** The key must have this value or this digest, or must not. */
+/** A condition that the key's value, or its digest, equals or differs from `value`. */
 export interface Comparison {
   readonly name: (typeof NAMES)[number];
   readonly value: Buffer;
@@ -21,7 +21,7 @@ const BAD_DIGEST = new Refusal(new Failure(`ERR must be exactly ${DIGITS} hexade
 
 const digestOf = (value: Buffer): string => xxh64(value).toString(16).padStart(DIGITS, '0');
 
-/** Takes `IFEQ value` or one of its relatives, if that comes next. */
+/** Parses IFEQ, IFNE, IFDEQ or IFDNE with its argument, if one of them comes next. */
 export function nextComparison(parser: ArgumentParser): Comparison | undefined {
   const name = parser.takeOneOf(NAMES, 1);
   return name && { name, value: parser.bytes() };

@@ -1,4 +1,4 @@
-/** DELIFEQ and DELEX delete a key if it has a certain value, as the holder of a lock does. */
+/** DELIFEQ and DELEX, which delete a key only if it has a certain value. A typical use is to release a lock. */
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { wrongArity } from '../../commands/errors.ts';

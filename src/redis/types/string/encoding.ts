@@ -1,4 +1,4 @@
-/** A string is stored as its bytes. OBJECT ENCODING says how Redis would keep it. */
+/** OBJECT ENCODING for strings. Piazza always stores raw bytes, but reports the encoding that Redis would use. */
 import { integerOf } from '../../commands/parse/integer.ts';
 
 /** Redis stores a text of up to this length together with its object header. */

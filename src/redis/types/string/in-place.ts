@@ -1,7 +1,7 @@
 /**
  * Opens the string at a key, to read or change a part of it. A change does not touch the time to live.
  *
- *     one record ── a change leaves more than 16 KiB ──► pages ── SET and its relatives ──► one record
+ *     single record ── partial update, result over 16 KiB ──► B+ tree pages ── overwritten (SET) ──► single record
  */
 import type { Key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
@@ -20,8 +20,8 @@ import { PlainString, type StringBytes, type WritableString } from './string-byt
 const TOO_LONG = new Refusal(new Failure('ERR string exceeds maximum allowed size (proto-max-bulk-len)'));
 
 /**
- * The size limit for a string in one record, as a multiple of a collection's. It is higher because GET is fastest on
- * one record.
+ * A string may grow to this many times the size of a collection before it moves from a single record to pages. Strings
+ * get the higher limit because GET is fastest on a single record.
  */
 const RECORD_FACTOR = 4;
 
@@ -58,10 +58,7 @@ export function editString<Result>(
   return result;
 }
 
-/**
- * A string of `length` bytes that is all zeros except for `parts`. Each part comes with its offset, and is read only
- * once.
- */
+/** A string of `length` bytes that is all zeros except for `parts`. `parts` is iterated only once. */
 export interface Pieces {
   readonly length: number;
   readonly parts: Iterable<readonly [offset: number, bytes: Buffer]>;
@@ -103,7 +100,7 @@ function extended(string: PagedString, lengthMin: number): PagedString {
   return string;
 }
 
-/** Moves a string to pages. This does not count as a change, so nothing is written unless the command makes one. */
+/** Moves a string to pages, but leaves it marked as unchanged. So it is stored only if the command then modifies it. */
 function movedToPages(value: Buffer, { pages }: WriteSet): PagedString {
   const string = new PagedString(planted(pagedStringType, packedIn(pagedStringType, undefined), pages));
   string.write(0, value);

@@ -19,7 +19,7 @@ type Finite = Extract<LongDouble, { kind: 'finite' }>;
 export const ZERO: Finite = { kind: 'finite', mantissa: 0n, exponent: 0 };
 
 const MANTISSA_BITS = 64;
-/** The exponent of the last bit of the smallest value. */
+/** The binary exponent of the smallest subnormal value. */
 const EXPONENT_MIN = -16_445;
 /** The largest number of bits before the point. */
 const EXPONENT_MAX = 16_384;

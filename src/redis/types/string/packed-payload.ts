@@ -1,6 +1,7 @@
 /**
- * The DUMP of a long string on pages. Its gaps, and pieces of one repeated byte, are compressed. So the payload of a sparse bitmap
- * is short, as that of Redis is, and fits below the `proto-max-bulk-len` of whoever restores it.
+ * The DUMP payload of a long string that is stored in pieces. Gaps between pieces, and pieces that repeat a single
+ * byte, are compressed. So a sparse bitmap has a short payload, as in Redis, which fits within the `proto-max-bulk-len`
+ * of the server that restores it.
  */
 import { RunPacker } from '../../rdb/lzf.ts';
 import { payloadOfPacked } from '../../rdb/payload.ts';

@@ -1,4 +1,7 @@
-/** A string on pages (`paged-type.ts`). Reading or changing a part of it costs only the pieces of that part. */
+/**
+ * A long string that is stored as pieces in B+ tree pages (`paged-type.ts`). Reading or changing a byte range touches
+ * only the pieces in that range.
+ */
 import { allocate } from '../../../common/util/large-buffers.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -82,7 +85,7 @@ export const pagedStringIn = ({ value }: Entry, pages: Pages): PagedString =>
   new PagedString(largeIn(value, pages));
 
 /**
- * The entry that the key would hold if its string were one record.
+ * Reassembles a paged string into an ordinary string entry.
  * @throws Refusal if the string is too long for this server's memory.
  */
 export const joined = (entry: Entry, pages: Pages): Entry => ({

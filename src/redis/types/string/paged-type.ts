@@ -1,11 +1,11 @@
 /**
- * How a long string is stored once a part of it has been changed: like a collection of its pieces, which clients never see.
+ * How a long string is stored after a partial update: as a collection of numbered pieces, which clients never see.
  *
  *     pages    u32 number, up to 4,000 bytes …      sorted by number; piece n begins at byte 4,000 n
- *     record   the same                             only between a slave and `piazza-client`, for more than 16 MiB
+ *     record   the same                             only to transfer over 16 MiB between a slave and `piazza-client`
  *
  * Invariants
- *   1. What no piece covers is zeros.
+ *   1. Bytes that are not in any piece are zero.
  *   2. The last piece ends where the string ends.
  */
 import { invariant } from '../../../common/invariant.ts';

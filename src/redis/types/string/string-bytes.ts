@@ -53,5 +53,5 @@ export class PlainString implements WritableString {
   }
 }
 
-/** What an absent key reads as. */
+/** The empty string, which stands for a missing key. */
 export const NO_BYTES: StringBytes = new PlainString(EMPTY);

@@ -26,10 +26,9 @@ const getrange: Read = (args, data) => {
   return partOf(stringAt(key(argument(args, 1)), data) ?? NO_BYTES, start, end);
 };
 
-/** Both ends are included. Negative ones count from the end of the value. */
+/** The substring from `start` to `end`, inclusive. Negative indices count from the end of the value. */
 function partOf(value: StringBytes, start: Integer, end: Integer): Buffer {
-  // If the ends are in the wrong order, the part is empty. This must be checked first: both ends may be so far before
-  // the value that each would be moved to its first byte.
+  // A reversed range is empty. Check this before clamping, which could turn two negative indices both into 0.
   if (start < 0 && end < 0 && start > end) return EMPTY;
   const first = positionOf(start, value.length);
   const last = positionOf(end, value.length);

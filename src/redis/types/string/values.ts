@@ -48,7 +48,7 @@ function conditionHolds({ condition }: Options, existing: Entry | undefined): bo
   return condition === undefined || (condition === 'nx') === (existing === undefined);
 }
 
-/** The instant in the options; undefined if there is none. */
+/** The expiry time given in the options, or undefined if they have none. */
 function givenInstantOf({ expiry }: Options, time: Time, command: string): number | undefined | Failure {
   if (typeof expiry !== 'object') return undefined;
   return positiveInstantOf(expiry.argument, { form: expiry.form, time, command });
@@ -106,8 +106,8 @@ const getex: Write = (args, writeSet) => {
   const existing = writeSet.get(name);
   if (existing === undefined) return undefined;
   if (instant === undefined || instant === existing.expiresAt) return existing.value;
-  // A string on pages stays there. Any other string is stored as the same buffer as the reply, so that the reply needs
-  // no copy in the reply cache.
+  // A paged string keeps its stored entry. Any other string is stored with the same buffer as the reply, so that the
+  // reply cache (for retried writes) needs no separate copy.
   const stored = writeSet.entry(name);
   writeSet.put(name, { ...(stored?.isCollection === true ? stored : existing), expiresAt: instant });
   return existing.value;

@@ -20,7 +20,7 @@ const notANumber = new Failure('ERR resulting score is not a number (NaN)');
 /** `ZADD key [NX | XX] [GT | LT] [CH] [INCR] score member …` */
 const zadd: Write = (args, writeSet) => add(args, writeSet, false);
 
-/** Redis takes the options of ZADD here too. */
+/** As in Redis, ZINCRBY also accepts the options of ZADD. */
 const zincrby: Write = (args, writeSet) => add(args, writeSet, true);
 
 function optionsOf(parser: ArgumentParser): Set<Option> {

@@ -1,4 +1,4 @@
-/** How the commands on sorted sets find their set, and how they show or store members. */
+/** Helpers for the sorted set commands: opening the key, formatting members for replies, and storing results. */
 import { key, type Key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Double, type Reply, Rows } from '../../../common/reply.ts';
@@ -26,7 +26,7 @@ const withScores: Shape<Scored> = {
     const { writer, protocol, prefixBytes } = to;
     if (protocol === 3) writer.writeHeader('*', 2);
     writeName(to, page, place);
-    // On a page the score is the prefix of its member, and in a record it is in the fixed bytes.
+    // A B+ tree page stores the score as a prefix of the member. A single record stores it in a separate field.
     const score = prefixBytes > 0 ? scoreIn(page.bytes, page.textStartAt(place)) : scoreAt(page, place);
     writer.write(new Double(score), protocol);
   },
@@ -41,8 +41,8 @@ export const scoreAnswer = (score: number | undefined): Reply =>
   score === undefined ? undefined : new Double(score);
 
 /**
- * Stores the result of ZUNIONSTORE or a relative in place of the key's value. `members` must be sorted. Returns their
- * number.
+ * Overwrites a key with the result of a command such as ZUNIONSTORE, and returns the number of members. `members` must
+ * be sorted.
  */
 export function store(name: Key, members: readonly Scored[], writeSet: WriteSet): number {
   writeSet.store(name, collectionOfScored(members, writeSet.encodingLimits.zset));

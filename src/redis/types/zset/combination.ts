@@ -9,7 +9,7 @@ import type { Items } from '../../keyspace/pages/items.ts';
 import { inOrder } from './ordering.ts';
 import type { Scored } from './sorted-set.ts';
 
-/** A sorted set, or a set as if it were one. */
+/** An input: a sorted set, or a plain set whose members all have the score 1. */
 export interface Operand {
   readonly size: number;
   readonly members: Pick<Items<Scored>, 'every'>;

@@ -99,7 +99,7 @@ const zintercard: Read = (args, data) => {
 
 const WEIGHED = ['weights', 'aggregate'] as const;
 
-/** A command that answers with the members, and the one that stores them. */
+/** The command table rows for a command such as ZUNION, and for its STORE variant. */
 function pair(name: string, form: Omit<Form, 'name'>, summary: string): readonly Row[] {
   const remark = 'all keys in one partition';
   const stored = `${name}store`;

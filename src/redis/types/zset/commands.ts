@@ -1,4 +1,4 @@
-/** The rows of all commands on sorted sets. */
+/** The command table rows for all sorted set commands. */
 import type { Row } from '../../commands/row.ts';
 import { sortedSetAdding } from './adding.ts';
 import { sortedSetCombining } from './combining.ts';

@@ -1,4 +1,4 @@
-/** Brings members into the order of a sorted set. */
+/** Sorts members into sorted set order: by score, then lexicographically. */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Scored } from './sorted-set.ts';

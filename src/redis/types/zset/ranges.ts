@@ -1,7 +1,7 @@
 /**
- * Parts of a sorted set, between two ends: ranks, scores (`5`, `(5`) or members (`[a`, `(a`, `-`, `+`).
+ * Ranges of a sorted set, whose bounds are ranks, scores (`5`, `(5`) or members (`[a`, `(a`, `-`, `+`).
  *
- * An end is a position between two members. `(` excludes the members that are equal to the end.
+ * Each bound resolves to a position between two members. `(` makes a bound exclusive.
  */
 import { Failure } from '../../../common/reply.ts';
 import { endOf } from '../../commands/parse/double.ts';
@@ -18,7 +18,7 @@ export type By = 'rank' | 'score' | 'member';
  */
 export interface Stretch {
   readonly items: Items<Scored>;
-  /** The highest member comes first, and places count from it. */
+  /** Whether the order is descending. `from` and `to` then count from the highest member. */
   readonly isReversed: boolean;
   readonly from: number;
   /** The exclusive end, which is never below `from`. */
@@ -27,7 +27,7 @@ export interface Stretch {
 
 export type Range = (set: SortedSet) => Stretch;
 
-/** The two places of a stretch. If there is nothing between the ends, the second may be the smaller one. */
+/** Resolves a range to its start and end positions. For an empty range, `to` may be less than `from`. */
 type Places = (set: SortedSet) => readonly [from: number, to: number];
 
 const notAFloat = new Failure('ERR min or max is not a float');
@@ -38,7 +38,7 @@ const CLOSED = 0x5b;
 const MINUS = 0x2d;
 const PLUS = 0x2b;
 
-/** `isReversed`: the higher end comes first, and ranks count from it. */
+/** Parses a range. With `isReversed`, `first` is the upper bound, and ranks count from the highest member. */
 export function rangeOf(by: By, first: Buffer, last: Buffer, isReversed = false): Range | Failure {
   const places = by === 'rank' ? ranksOf(first, last) : endsOf(by, first, last, isReversed);
   if (places instanceof Failure) return places;

@@ -1,6 +1,6 @@
 /**
- * Encodes scores as bytes that sort in the same order. A *rank* here is such a score followed by a member: the member's
- * sort key.
+ * Encodes scores as bytes that sort in numeric order. In this file, a *rank* is a member's sort key (its encoded score
+ * followed by its name), not its position.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
@@ -23,7 +23,7 @@ export const scoreAt = (record: Packed, place: number): number =>
 
 const turned = Buffer.alloc(SCORE_BYTES);
 
-/** `from`: where the rank begins in these bytes. */
+/** Decodes the score of the sort key that begins at offset `from`. */
 export function scoreIn(rank: Buffer, from = 0): number {
   for (let at = 0; at < SCORE_BYTES; at += 1) turned[at] = rank[from + at] ?? 0;
   turn(turned, (turned[0] ?? 0) < 0x80);
@@ -31,7 +31,7 @@ export function scoreIn(rank: Buffer, from = 0): number {
   return turned.readDoubleBE() || 0;
 }
 
-/** `score`: a rank without a member. */
+/** Builds a sort key from an already encoded score and a member. */
 export function rankWith(score: Buffer, member: Buffer): Buffer {
   const bytes = roomFor(SCORE_BYTES + member.length);
   putBytes(bytes, putBytes(bytes, 0, score), member);

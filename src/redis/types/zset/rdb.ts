@@ -1,4 +1,4 @@
-/** Sorted sets in a dump: each member, and then its score. */
+/** The RDB encodings of sorted sets, in which each member is followed by its score. */
 import { HEAD_BYTES, SCORE_BYTES, SCORED_TEXTS } from '../../keyspace/record.ts';
 import type { Arrivals, Reading } from '../../rdb/arrivals.ts';
 import { listpack } from '../../rdb/packed/listpack.ts';
@@ -86,7 +86,7 @@ const readers: Encodings = [
   [3, many(row(text, scoreText))],
   [5, members],
   [12, packed(ziplist, addPairs)],
-  // From Redis 7.0.
+  // Used since Redis 7.0.
   [17, packed(listpack, addPairs)],
 ];
 

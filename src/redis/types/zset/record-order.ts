@@ -4,7 +4,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
 
-/** Dumps have the members in ascending or descending order, and either takes the sort only one pass. */
+/** Returns a sorted copy. Dumps list members in ascending or descending order, so sorting takes only one pass. */
 export function inOrder(record: Buffer): Buffer {
   const places: number[] = [];
   for (let at = HEAD_BYTES; at < record.length; at = endOf(record, at)) places.push(at);

@@ -16,7 +16,7 @@ const limitOfRanks = new Failure(
 );
 const scoresOfMembers = new Failure('ERR syntax error, WITHSCORES not supported in combination with BYLEX');
 
-/** What a command's name fixes. Where `by` or `isReversed` is undefined, the command's options decide. */
+/** The options that a command's name implies. If `by` or `isReversed` is undefined, the arguments may set it. */
 interface Form {
   readonly by?: By;
   readonly isReversed?: boolean;

@@ -1,4 +1,4 @@
-/** A sorted set as commands see it: its members by score, and those with the same score by their bytes. */
+/** A sorted set as commands see it. Members are ordered by score, then lexicographically. */
 import type { Collection } from '../collection.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Elements } from '../../keyspace/elements.ts';
@@ -83,8 +83,8 @@ export class SortedSet implements Elements {
   }
 
   /**
-   * Announces the members that a command will add. Redis picks the encoding by them, even if some are repeated or are
-   * not added.
+   * Called with the members that a command is about to add. Redis chooses the encoding by their number and lengths,
+   * even if some are duplicates or end up not being added.
    */
   expect(members: readonly Scored[]): void {
     const held = this.#held;
@@ -103,7 +103,7 @@ export class SortedSet implements Elements {
     return score && scoreIn(score);
   }
 
-  /** How many members are before this one; undefined if it is not there. */
+  /** A member's zero-based rank, or undefined if it is not in the set. */
   rankOf(member: Buffer): number | undefined {
     const form = this.#held.use();
     if (form instanceof Packed) {
@@ -114,7 +114,7 @@ export class SortedSet implements Elements {
     return score && listedTreeOf(form).placeOf(rankWith(score, member));
   }
 
-  /** How many members have a lower score than this one, or with `isIncluded` also the same. */
+  /** The number of members whose score is below `score`, or at most `score` if `isIncluded`. */
   countBelow(score: number, isIncluded: boolean): number {
     const { form } = this.#held;
     if (form instanceof Packed)
@@ -127,7 +127,7 @@ export class SortedSet implements Elements {
     return listedTreeOf(form).placeOf(rank);
   }
 
-  /** Returns whether this changes anything. */
+  /** Adds a member or updates its score. Returns whether the set changed. */
   set(member: Buffer, score: number): boolean {
     const { size } = this;
     const form = this.#held.use();
@@ -161,7 +161,7 @@ export class SortedSet implements Elements {
     return true;
   }
 
-  /** Removes the members between these places. */
+  /** Removes the members with ranks from `from` up to `to`, exclusive. */
   remove(from: number, to: number): void {
     if (from >= to) return;
     const form = this.#held.use();
@@ -170,7 +170,7 @@ export class SortedSet implements Elements {
     this.#held.noteChange();
   }
 
-  /** Removes the members between these places, and returns them. */
+  /** Like `remove`, but also returns the removed members. */
   take(from: number, to: number): readonly Scored[] {
     const taken = this.members.slice(from, to);
     this.remove(from, to);
@@ -178,7 +178,7 @@ export class SortedSet implements Elements {
   }
 }
 
-/** Returns whether this changes anything. */
+/** Adds a member to a single-record set, or updates its score. Returns whether the record changed. */
 function setInRecord(record: Packed, member: Buffer, score: number): boolean {
   const known = record.placeOf(member);
   if (known >= 0 && scoreAt(record, known) === score) return false;

@@ -1,7 +1,7 @@
 /**
- * Removes a range of a sorted set on pages. In the tree of ranks that is one cut, but in the tree of names the members
- * are scattered. So they are either deleted there one by one, or that tree is rebuilt from the remaining members,
- * whichever are fewer.
+ * Removes a range of ranks from a large sorted set, which has two B+ trees. The range is contiguous in the tree that is
+ * ordered by score, but scattered in the tree that is keyed by member. In the second tree the members are deleted one
+ * by one, unless fewer members remain than are removed: then that tree is rebuilt.
  */
 import { packedIn } from '../../keyspace/held.ts';
 import { type Large, listedTreeOf } from '../../keyspace/pages/large.ts';
@@ -11,8 +11,8 @@ import type { Tree } from '../../keyspace/pages/tree.ts';
 import { asRecord } from '../../keyspace/pages/whole-collection.ts';
 
 /**
- * Limits for a rebuild, which collects the remaining members in memory and writes them again. It does not pay for long
- * members, which have pages of their own that a deletion would leave alone.
+ * Limits for a rebuild, which collects the remaining members in memory and writes them again. A rebuild is not
+ * worthwhile for long members, which have pages of their own that deletions would not rewrite.
  */
 const KEPT_MAX = 1 << 22;
 const KEPT_BYTES_MAX = 128 << 20;

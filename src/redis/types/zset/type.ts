@@ -1,9 +1,9 @@
 /**
- * How a sorted set is stored.
+ * How a sorted set is stored: as a single record while it is small, and in B+ tree pages once it is large.
  *
- *     record   f64 score, member …                    by score, and those with the same one by their bytes
+ *     record   f64 score, member …                    sorted by score, then by member
  *     pages    checksum and member, u64 score …
- *     index    u64 score and member …                 the ranks (`ranks.ts`), in the order of a record
+ *     index    u64 score and member …                 sort keys (`ranks.ts`), in the same order as a record
  */
 import { exceeds } from '../../keyspace/encoding-limits.ts';
 import type { Element, Packed } from '../../keyspace/packed.ts';

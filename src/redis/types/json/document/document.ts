@@ -1,11 +1,12 @@
 /**
- * The document at a key, as a command reads and changes it.
+ * The JSON document at a key, as a command reads and changes it.
  *
- *     one record ── is set to more than 256 KiB, or a change leaves more than 16 KiB ──► pages ── is set anew ──► one record
+ * A small document is a single record. Its text is split into pieces on B+ tree pages when it is set to more than 256
+ * KiB, or is longer than 16 KiB after a change. Overwriting the whole document can make it a single record again.
  *
  * Invariants
  *   1. A change rewrites only the pieces that it touches, and their short neighbours.
- *   2. Neither a change nor a new text touches the time to live.
+ *   2. Changing or overwriting a document keeps its time to live.
  */
 import type { Key } from '../../../../common/ids.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
@@ -43,8 +44,8 @@ export function documentAt(name: Key, data: Data): Document | undefined {
 }
 
 /**
- * Replaces what the key holds.
- * @throws Refusal if the text is too long, or if a server of the cluster does not know documents.
+ * Stores a document, replacing the key's value.
+ * @throws Refusal if the text is too long, or if a server of the cluster does not support JSON.
  */
 export function storeText(name: Key, text: Buffer, writeSet: WriteSet, expiresAt = NEVER): void {
   putElements(name, elementsOf(checked(text), sizesFor(writeSet.recordBytes)), writeSet, expiresAt);
@@ -80,7 +81,7 @@ export class Document {
     if ((this.#large?.elements.size ?? this.#elements.length) < 2) throw DAMAGED;
   }
 
-  /** The whole text of the document. Reading it needs no outline. */
+  /** The whole text of the document. Unlike `root`, this does not build the outline (the index of the text). */
   text(): Buffer {
     return textOfPieces(this.#pieces());
   }

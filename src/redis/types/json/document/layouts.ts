@@ -1,5 +1,6 @@
 /**
- * A slave's cache of the layouts of large documents, so that a command reads only the pieces that it needs.
+ * A slave's cache of the layouts of large JSON documents. Such a document is stored in pieces. Its layout says where
+ * pieces and values begin, so that a command reads only the pieces that it needs.
  *
  * The cache key is the document's version, a digest of the text's history (`record.ts`). So a layout is never stale,
  * whatever is rolled back, copied or restored. A missing layout is simply rebuilt.
@@ -46,7 +47,7 @@ export class LayoutCache {
 }
 
 class Recent {
-  /** The least recently used first. */
+  /** The layouts by version, least recently used first. */
   readonly #layouts = new Map<string, Layout>();
   readonly #bytesMax: number;
   #bytes = 0;

@@ -1,4 +1,8 @@
-/** A value within a document: a range of its text. Nothing is decoded or read before a command asks for it. */
+/**
+ * A node is a JSON value, represented as a byte range of its document's compact (minified) text. Nothing is read or
+ * decoded until a command needs it. A large array or object has an outline: an index that groups its children into
+ * blocks (`outline.ts`).
+ */
 import { noteProgress } from '../../../../common/progress.ts';
 import { isIntegerText } from '../text/numbers.ts';
 import { hashOfName } from '../text/repeated-names.ts';
@@ -69,13 +73,16 @@ export function typeOf(node: Node): string {
 /** The number of arrays and objects that enclose a node. */
 export const depthOf = ({ parent }: Node): number => (parent === undefined ? 0 : 1 + depthOf(parent));
 
-/** Returns whether to go on. */
+/** Called for each child. Returns false to stop the iteration. */
 type Visit = (child: Node) => boolean;
 
 /** Whether a block may contain a wanted child. `index` is the index of the block's first child. */
 type IsWanted = (block: Block, index: number) => boolean;
 
-/** Visits the children in their order, and may leave out the blocks that are not wanted. Returns false if a visit did. */
+/**
+ * Visits the children in order, skipping the blocks that `isWanted` rejects. Returns false if `visit` stopped the
+ * iteration.
+ */
 export function everyChild(parent: Node, visit: Visit, isWanted?: IsWanted): boolean {
   const { outline, at, end } = parent;
   if (outline === undefined)
@@ -128,7 +135,7 @@ export const between =
 export const childAt = (parent: Node, index: number): Node | undefined =>
   findChild(parent, (child) => child.index === index, between(index, index + 1));
 
-/** `name`: a compact string with its quotes. */
+/** Finds an object's member. `name` is a JSON string in compact form, including its quotes. */
 export function memberOf(parent: Node, name: Buffer): Node | undefined {
   if (!isObject(parent)) return undefined;
   const hash = parent.outline && hashOfName(name, 0, name.length);
@@ -149,7 +156,7 @@ export function countOf(parent: Node): number {
 function hasName({ source, childAt: from, at }: Node, name: Buffer): boolean {
   if (at - 1 - from !== name.length) return false;
   const { bytes, start } = source.excerpt(from, at);
-  // Names that are alike usually differ at their ends.
+  // Compare backwards, because similar names usually differ at the end.
   for (let index = name.length - 2; index > 0; index -= 1)
     if (bytes[from - start + index] !== name[index]) return false;
   return true;

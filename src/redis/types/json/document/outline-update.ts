@@ -1,7 +1,9 @@
 /**
- * The outline of a changed text, from the outline before the change. Only the blocks that a splice touches are read again.
+ * Updates an outline (the block index of a large JSON container, `outline.ts`) after splices have edited the text. Only
+ * the blocks that a splice touches are scanned again.
  *
- * Each splice replaces, adds or removes whole children, or lies within one string. So a container loses both its brackets, or none.
+ * Each splice replaces, adds or removes whole children, or lies within one string. So a splice never removes just one
+ * of a container's two brackets.
  */
 import { addAll } from '../../../../common/util/add-to.ts';
 import { type Block, blocksOf, type Outline, outlineWith } from './outline.ts';
@@ -12,7 +14,7 @@ export class OutlineUpdate {
   readonly #text: Text;
   readonly #splices: readonly Splice[];
   readonly #blockBytes: number;
-  /** How many splices were passed, and how far they have moved what follows them. */
+  /** The number of splices processed so far, and the bytes by which they shift the text after them. */
   #passed = 0;
   #shift = 0;
 
@@ -28,7 +30,7 @@ export class OutlineUpdate {
    */
   of({ isObject, blocks: before }: Outline, from: number, to: number): Outline {
     const blocks: Block[] = [];
-    // From this offset in the changed text on, no block covers the children yet.
+    // The offset in the changed text of the first child that is not yet in `blocks`.
     let uncovered = this.#moved(from) + 1;
     const scanUpTo = (end: number): void => {
       if (end > uncovered)
@@ -50,8 +52,8 @@ export class OutlineUpdate {
   }
 
   /**
-   * The block to keep in the new outline, or undefined if it must be scanned again. A run next to a splice is also
-   * scanned again, so that it absorbs children that were added there.
+   * The block to keep in the new outline, or undefined if it must be scanned again. A block of short children next to a
+   * splice is also scanned again, so that it absorbs children that were added there.
    */
   #kept(block: Block, from: number, isBehindSplice: boolean): Block | undefined {
     const to = from + block.bytes;
@@ -66,7 +68,7 @@ export class OutlineUpdate {
     return { ...block, bytes: block.bytes + this.#shift - shift, long: { ...long, outline } };
   }
 
-  /** Where the byte at this offset is now. Offsets must be asked for in rising order. */
+  /** Maps an offset in the old text to the changed text. Must be called with ascending offsets. */
   #moved(offset: number): number {
     for (let next = this.#splices[this.#passed]; next !== undefined && next.to <= offset;) {
       this.#shift += growthOf(next);

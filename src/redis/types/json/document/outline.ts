@@ -5,8 +5,9 @@
  *       └─ block ──┘  └─ block ─┘  └─ block ─┘  └─ block ┘
  *                                  has an outline of its own
  *
- * A block is a run of short children, or a single long one. It knows its length and not its offset, so the outline of a changed text
- * shares all blocks that the change has not touched. Outlines are immutable, and exist only in memory.
+ * A block is a run of short children, or a single long child. Blocks store their length but not their offset, so the
+ * outline of a changed text can reuse all blocks that the change has not touched. Outlines are immutable, and exist
+ * only in memory.
  */
 import { noteProgress } from '../../../../common/progress.ts';
 import { hashOfName } from '../text/repeated-names.ts';
@@ -68,7 +69,7 @@ export function blocksOf(children: Buffer, isObject: boolean, blockBytes: number
   return scanner.blocks;
 }
 
-/** Reads each byte once, and the names in the blocks of objects once more. */
+/** Builds outlines in one pass over the text. Blocks of object members are read a second time, to hash the names. */
 class Scanner {
   /** The outline of the value that was scanned last. */
   outline: Outline | undefined = undefined;

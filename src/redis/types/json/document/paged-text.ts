@@ -1,4 +1,7 @@
-/** The text of a document on pages. Reading or changing a part of it costs only the pieces of that part. */
+/**
+ * The text of a large JSON document, stored as a sequence of pieces in a B+ tree. Reading or changing a byte range
+ * touches only the pieces in that range.
+ */
 import { noteProgress } from '../../../../common/progress.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
 import { joined } from '../../../../common/util/slices.ts';

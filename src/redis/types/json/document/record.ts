@@ -1,11 +1,11 @@
 /**
- * The elements of a document, which are the same in a record and on pages:
+ * How a JSON document is stored. It has the same elements in a single record and in B+ tree pages:
  *
  *     version │ piece …          the pieces, joined, are the compact text
  *
- * A short document is one piece, and its version is empty. A longer one has a version, under which its layout is cached
- * (`layouts.ts`). The version is a SHA-1 followed by the piece size. The SHA-1 covers either the text, or the previous
- * version and the change. Equal versions mean equal pieces.
+ * A short document is one piece, and its version is empty. A longer document has a version, which is the cache key for
+ * its layout (`layouts.ts`). The version is a SHA-1 followed by the piece size. The SHA-1 covers either the text, or
+ * the previous version and the change. Documents with equal versions have equal pieces.
  */
 import { noteProgress } from '../../../../common/progress.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
@@ -22,9 +22,9 @@ export interface Sizes {
    * blocks.
    */
   readonly pieceBytes: number;
-  /** Up to this length a change writes the whole text again, and a path walks it without an outline. */
+  /** The maximum length of a short document, which is rewritten in full by each change, and has no outline (index). */
   readonly shortBytes: number;
-  /** Up to this length a text that is set as a whole stays one piece, until a part of it is changed. */
+  /** The maximum length of a newly set document that is stored as one piece. Its first partial update splits it. */
   readonly uncutBytes: number;
 }
 
@@ -34,7 +34,7 @@ export function sizesFor(recordBytes = RECORD_BYTES_MAX): Sizes {
   return { pieceBytes: Math.min(unit, 4_000), shortBytes: 4 * unit, uncutBytes: 64 * unit };
 }
 
-/** The version and the pieces of a text that is set as a whole. */
+/** The version and the pieces to store when a whole document is set. */
 export function elementsOf(text: Buffer, sizes = sizesFor()): readonly Buffer[] {
   if (text.length <= sizes.shortBytes) return [EMPTY, text];
   if (text.length <= sizes.uncutBytes) return [versionOf(text, 0), text];

@@ -12,7 +12,7 @@ export interface Text {
 /** A part of a text, in memory. */
 export class Excerpt implements Text {
   readonly bytes: Buffer;
-  /** The offset of its first byte in the whole text. */
+  /** The offset of the excerpt's first byte in the whole text. */
   readonly start: number;
   readonly loadedBytes: number;
 
@@ -39,7 +39,9 @@ export function sliceOf(text: Text, from: number, to: number): Buffer {
 export const detached = (slice: Buffer): Buffer =>
   2 * slice.length < slice.buffer.byteLength ? copyOfPart(slice, 0, slice.length) : slice;
 
-/** Replaces the bytes between two offsets. Several splices are sorted by `from`, and do not overlap. */
+/**
+ * A text edit that replaces the bytes between two offsets. Splices in a list are sorted by `from`, and never overlap.
+ */
 export interface Splice {
   readonly from: number;
   readonly to: number;

@@ -1,4 +1,4 @@
-/** The JSON text that a reader of a dump writes piece by piece, up to a limit. */
+/** A size-limited output buffer for the JSON text of a document that is being read from an RDB dump. */
 import { noteProgress } from '../../../../common/progress.ts';
 import { joined } from '../../../../common/util/slices.ts';
 
@@ -25,7 +25,7 @@ export class Printout {
   #run = '';
   #bytesLeft: number;
 
-  /** With the encoding `latin1`, strings come with a character for each byte. */
+  /** `encoding` is `latin1` if the input strings hold raw bytes, one per character. */
   constructor(bytesMax: number, encoding: 'utf8' | 'latin1') {
     this.#bytesLeft = bytesMax;
     this.#encoding = encoding;

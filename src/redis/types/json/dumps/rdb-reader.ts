@@ -1,5 +1,6 @@
 /**
- * Reads a document in a dump, where it is the value of a module. RedisJSON has had these encodings, and valkey-json has encoding 3:
+ * Reads a JSON document from an RDB dump, where it is stored as a module value. RedisJSON has used the following
+ * encodings; valkey-json uses encoding 3.
  *
  *     0   a tree
  *     2   text │ whether it is indexed │ if so, two names
@@ -50,7 +51,7 @@ function addPrinted(text: Buffer | Flaw, items: Items): void {
 }
 
 function* readDocument(bytes: Arrivals, items: Items, isCbor: boolean): Reading<void> {
-  // CBOR may take eight bytes for a digit and its comma.
+  // CBOR gets a higher size limit: it may use eight bytes for a number that takes two in JSON, comma included.
   const string = yield* readStringPart(bytes, isCbor ? items.packedRoom : items.room);
   if (typeof string === 'number') items.giveUp();
   else addPrinted(isCbor ? textOfCbor(string, roomIn(items)) : string, items);

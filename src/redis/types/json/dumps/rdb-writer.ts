@@ -15,7 +15,7 @@ const headOf = (textBytes: number): Buffer => Buffer.concat([OPENING, lengthOf(t
 
 const FRAME_BYTES_MAX = headOf(2 ** 31).length + TAIL.length;
 
-/** The first record of a document begins with its version, which is no part of the text. */
+/** The pieces of JSON text in a record. The first record of a document begins with a version, which is skipped. */
 function piecesIn(record: Buffer, isFirst: boolean): readonly Buffer[] {
   const contents = decodeContents(TEXTS, record);
   invariant(contents !== undefined, 'a record is whole');

@@ -23,8 +23,8 @@ const KIND = {
 };
 
 /**
- * `bytesMax` limits the length of the resulting text. If a flaw is returned, the caller must still skip the remaining
- * parts.
+ * Reads the tree, and returns JSON text of at most `bytesMax` bytes. After an error (`Flaw`), the caller must still
+ * skip the rest of the module value.
  */
 export function* readTree(bytes: Arrivals, bytesMax: number): Reading<Buffer | Flaw> {
   const printout = new Printout(bytesMax, 'latin1');

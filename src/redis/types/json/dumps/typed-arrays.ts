@@ -19,8 +19,8 @@ function shortest(value: number, digitsMin: number, isSame: (rounded: number) =>
 }
 
 /**
- * The smallest normal 32-bit float. Normal floats preserve any six digits, so rounding to six also finds all shorter
- * texts.
+ * The smallest normal 32-bit float. Normal floats preserve any six decimal digits, so the search for their shortest
+ * text can start at six digits without missing a shorter text.
  */
 const NORMAL_SINGLE_MIN = 2 ** -126;
 

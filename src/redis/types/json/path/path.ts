@@ -1,4 +1,4 @@
-/** A parsed JSONPath: steps that lead from a set of values to the next. */
+/** A parsed JSONPath: a sequence of steps, each of which selects values from the results of the previous step. */
 import type { Node } from '../document/node.ts';
 
 export interface Path {
@@ -8,7 +8,7 @@ export interface Path {
 }
 
 export type Step =
-  /** The names are compact strings with their quotes. */
+  /** Member names, as quoted JSON strings in normalized form. */
   | { readonly kind: 'names'; readonly names: readonly Buffer[] }
   | { readonly kind: 'indices'; readonly indices: readonly number[] }
   | { readonly kind: 'slice'; readonly start: number; readonly end: number; readonly stride: number }
@@ -29,7 +29,7 @@ export type Filter =
 
 export type Term =
   | { readonly kind: 'constant'; readonly node: Node }
-  /** `@…` and `$…` */
+  /** A path from the current value (`@…`) or from the root (`$…`). */
   | { readonly kind: 'current' | 'root'; readonly steps: readonly Step[] };
 
 /** Whether a path names at most one value, so that a missing member can be added there. */

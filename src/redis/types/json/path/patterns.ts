@@ -1,4 +1,7 @@
-/** The `=~` of filters. Neither compiling nor matching can be interrupted, so each is bounded before it begins. */
+/**
+ * The regular expression operator `=~` of JSONPath filters. Neither compiling nor matching can be interrupted, so the
+ * cost of each is estimated and limited in advance.
+ */
 import type { Budget } from '../budget.ts';
 import { type Node, textOf } from '../document/node.ts';
 import { limit } from '../errors.ts';
@@ -26,7 +29,7 @@ const COMPILING_BYTES = 1 << 20;
 /** The maximum number of cached patterns. Patterns may come from the document, and so differ for each child. */
 const KEPT_MAX = 8;
 
-/** A range beyond ASCII in a pattern that ignores case is folded character by character. */
+/** The cost of a non-ASCII range in a case-insensitive pattern, which is case-folded one character at a time. */
 const FOLDED_RANGE_COST = 10_000;
 const UNICODE_CLASS_COST = 1_000;
 
@@ -50,7 +53,7 @@ function compilingCostOf(source: string): number {
   return items * Math.min(copies, 1_000) + FOLDED_RANGE_COST * folded + UNICODE_CLASS_COST * countOf(/\\p/gi);
 }
 
-/** The patterns of one command. */
+/** Compiles, caches and matches the regular expressions of one command. */
 export class Patterns {
   readonly #budget: Budget;
   readonly #compiled = new Map<string, Pattern | undefined>();

@@ -88,7 +88,8 @@ class Selection {
       case 'exists':
         return this.#valuesOf(filter.term, child).length > 0;
       case 'comparison': {
-        // A comparison holds if it does for any pair. `!=` is the opposite of `==`, so it holds for a missing value.
+        // A comparison is true if any pair of left and right values satisfies it. `!=` is the negation of `==`, so it
+        // is true for a missing value.
         const { operator } = filter;
         const rights = this.#valuesOf(filter.right, child);
         const isMet = (left: Node): boolean => rights.some((right) => this.#compares(left, operator, right));

@@ -109,7 +109,7 @@ class Parser {
     this.#value(depth);
   }
 
-  /** Copies the opening bracket, and returns whether anything stands before the closing one. */
+  /** Copies the opening bracket, and returns whether the array or object is non-empty. */
   #opens(opening: number, closing: number, depth: number): boolean {
     const tokens = this.#tokens;
     if (depth > NESTING_MAX) throw tokens.problem('recursion limit exceeded');

@@ -35,7 +35,9 @@ export function indented(text: Buffer, { indent, newline, space }: Indentation):
   return output;
 }
 
-/** Calls back with each place before which white space belongs. An empty array or object has none. */
+/**
+ * Calls `visit` with each offset at which white space must be inserted. Empty arrays and objects get no white space.
+ */
 function forEachGap(text: Buffer, visit: (at: number, depth: number) => void): void {
   let depth = 0;
   for (let at = 0; at < text.length; at += 1) {

@@ -1,4 +1,4 @@
-/** Makes compact text from its parts. */
+/** Builds compact (minified) JSON arrays, objects and members from the texts of their parts. */
 import { noteProgress } from '../../../../common/progress.ts';
 import { putBytes, putText, roomFor } from '../../../../common/util/short-copy.ts';
 import { COLON, COMMA } from './signs.ts';
@@ -16,7 +16,7 @@ export function listed(texts: readonly Buffer[], brackets: '' | '[]' | '{}' = ''
   return bytes;
 }
 
-/** `name`: a compact string with its quotes. */
+/** The text `name:value`. `name` must be a JSON string, including its quotes. */
 export function member(name: Buffer, value: Buffer): Buffer {
   const bytes = listed([name, value]);
   bytes[name.length] = COLON;

@@ -1,5 +1,6 @@
 /**
- * Numbers in compact text, as RedisJSON keeps and prints them: integers of 64 bits with or without a sign, and doubles.
+ * Normalizes JSON numbers to the form in which RedisJSON stores and prints them: signed or unsigned 64-bit integers,
+ * and doubles.
  *
  * A double always has a point or an exponent, so `1.0` stays a different text from `1`.
  */
@@ -20,7 +21,7 @@ export function doubleText(value: number): string {
 
 export const isIntegerText = (text: string): boolean => !/[.eE]/.test(text);
 
-/** The compact form of a valid JSON number; undefined if no double holds it. */
+/** The compact form of a valid JSON number, or undefined if the number overflows a double. */
 export function compactNumber(text: string): string | undefined {
   if (text.length <= 20 && text !== '-0' && isIntegerText(text)) {
     const integer = BigInt(text);

@@ -1,4 +1,7 @@
-/** An object that has a name twice keeps the last value, at the place of the first, as in RedisJSON and JavaScript. */
+/**
+ * Removes duplicate member names from a JSON object. As in RedisJSON and JavaScript, the member keeps the position of
+ * its first occurrence and the value of its last.
+ */
 import { noteProgress } from '../../../../common/progress.ts';
 import { fnv1aOfBytes } from '../../../../common/util/hash.ts';
 import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
@@ -14,7 +17,7 @@ export const hashOfName = (bytes: Buffer, from: number, to: number): number =>
 /** Up to this many hashes are compared pair by pair; more are sorted. */
 const PAIRED_MAX = 24;
 
-/** The hashes that occur more than once from this index on; undefined if none does. */
+/** The duplicates in `hashes`, starting at index `from`, or undefined if there are no duplicates. */
 export function repeatedIn(hashes: readonly number[], from: number): ReadonlySet<number> | undefined {
   if (hashes.length - from <= PAIRED_MAX && areDistinct(hashes, from)) return undefined;
   const sorted = Int32Array.from(hashes.slice(from)).sort();

@@ -1,6 +1,6 @@
 /**
- * Strings in compact text. They are UTF-8, and only quotes, backslashes and control characters are escaped, each in one way. So two
- * strings are equal exactly if their texts are.
+ * Strings in compact (normalized) JSON text. They are UTF-8, and only quotes, backslashes and control characters are
+ * escaped, always in the same way. So strings can be compared for equality without unescaping them.
  */
 import { noteProgress } from '../../../../common/progress.ts';
 import { roomFor } from '../../../../common/util/short-copy.ts';
@@ -37,7 +37,7 @@ export function unquoted(text: Buffer): Buffer {
 
 const isFollower = (byte: number): boolean => (byte & 0xc0) === 0x80;
 
-/** The length of the UTF-8 character that begins here with a byte above 127; 0 if there is none (RFC 3629, section 4). */
+/** The length of the multi-byte UTF-8 character at offset `at`, or 0 if it is invalid (RFC 3629, section 4). */
 export function characterBytesAt(bytes: Buffer, at: number): number {
   const first = bytes[at] ?? 0;
   const length = first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : 2;

@@ -1,4 +1,7 @@
-/** Checks the strings, numbers and signs of a JSON text, and copies them in their compact form. `compact.ts` has the grammar. */
+/**
+ * The JSON tokenizer: validates strings, numbers and punctuation, and copies them to the output in compact (normalized)
+ * form. The grammar is in `compact.ts`.
+ */
 import { noteProgress } from '../../../../common/progress.ts';
 import { putBytes, putText, roomFor } from '../../../../common/util/short-copy.ts';
 import { compactNumber, EXACT_DIGITS_MAX } from './numbers.ts';
@@ -108,10 +111,7 @@ export class Tokens {
     return new JsonSyntaxError(`${what} at line ${line} column ${column}`);
   }
 
-  /**
-   * Copies up to `RUN_BYTES` ASCII characters that need no escape. Returns the next byte, which may be such a
-   * character, too.
-   */
+  /** Copies up to `RUN_BYTES` ASCII characters that need no escape. Returns the first byte that was not copied. */
   #copyPlain(): number {
     const input = this.#input;
     const { output } = this;
@@ -144,7 +144,7 @@ export class Tokens {
     this.#copyFrom(letter === SLASH ? from + 1 : from);
   }
 
-  /** Reads from the `u` of an escape on, and also the second escape of a surrogate pair. */
+  /** Parses a `\u` escape, starting at its `u`. For a surrogate pair, parses both escapes. */
   #codePoint(): number {
     const first = this.#codeUnit();
     if (first < 0xd8_00 || first > 0xdf_ff) return first;

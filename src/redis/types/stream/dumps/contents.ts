@@ -1,4 +1,4 @@
-/** A whole stream as plain values, for dumps and exports: from its record, and back into one. */
+/** Converts between a stream's stored rows (`../layout.ts`) and plain objects, for dumps and exports. */
 import { EMPTY } from '../../../../common/util/empty.ts';
 import { noteProgress } from '../../../../common/progress.ts';
 import {
@@ -75,12 +75,12 @@ export interface WholeGroup extends Position {
 }
 
 export interface WholeProducers extends ProducerSettings {
-  /** The remembered messages, grouped by producer, the oldest first. */
+  /** The messages that are kept for deduplication, grouped by producer, oldest first. */
   readonly messages: Remembered[];
 }
 
 export interface WholeStream {
-  /** Undefined if the stream never had idempotent producers. */
+  /** The deduplication state, or undefined if the stream never had idempotent producers. */
   readonly producers: WholeProducers | undefined;
   readonly summary: Summary;
   readonly entries: readonly StreamRow[];
@@ -209,9 +209,9 @@ export function shiftedValue([key, value]: StreamRow, ms: number): Buffer {
 }
 
 /**
- * Builds the rows of a restored or imported stream: first its entries, then its head, then its groups and producers.
- * Each method validates its input, and returns a description of the flaw if it finds one. If stored unchecked, an
- * invalid stream would break an invariant later, at one owner after another.
+ * Builds the rows of a restored or imported stream: first its entries, then its head (last id and counters), then its
+ * groups and producers. Each method validates its input, and returns a description of the first flaw. If an invalid
+ * stream were stored, it would later break an invariant on every replica that becomes the primary.
  */
 export class StreamBuilder {
   length = 0;

@@ -6,7 +6,8 @@
  *      "pending":[{"id":"1-0","consumer":"c","deliveredAt":1767225600000,"count":"1"}]}],
  *      "producers":{"seconds":100,"messagesMax":100,"added":"1","duplicates":"0","messages":[["producer","message","1-0"]]}}
  *
- * After XNACK, a pending id has a `turn` in place of `consumer` and `deliveredAt`.
+ * A pending id that XNACK has released has a `turn` (its position in the queue of released ids) instead of `consumer`
+ * and `deliveredAt`.
  */
 import { Failure } from '../../../../common/reply.ts';
 import { integerOf } from '../../../commands/parse/integer.ts';

@@ -1,8 +1,8 @@
 /**
  * A node of a stream in a dump: an id, and a listpack with some entries.
  *
- *     entries │ deleted ones │ n │ n fields │ 0 │ entry …
- *     entry = flags │ ms │ sequence │ a value for each of those fields, or m and m fields with their values │ how many items that were
+ *     live count │ deleted count │ n │ n field names │ 0 │ entry …
+ *     entry = flags │ ms │ sequence │ n values, or m and m field-value pairs │ the entry's item count
  *
  * Both parts of an entry's id are stored as differences from the node's id, modulo 2^64.
  */
@@ -76,7 +76,7 @@ function sumOf(base: Id, msItem: Buffer = EMPTY, sequenceItem: Buffer = EMPTY): 
   return idOf(BigInt.asUintN(64, baseMs + BigInt(ms)), BigInt.asUintN(64, baseSequence + BigInt(sequence)));
 }
 
-/** The listpack of these entries. The node has the id and the fields of the first one. */
+/** Encodes entries as the listpack of one node, whose base id and field names are those of the first entry. */
 export function packNode(base: Id, entries: readonly StreamRow[]): Buffer {
   const names = namesOf(entries[0]?.[1] ?? EMPTY);
   const [baseMs, baseSequence] = partsOf(base);

@@ -1,10 +1,10 @@
 /**
- * Reads a stream from a dump. Numbers are written like lengths, and times as i64 with the lowest byte first.
+ * Reads a stream from an RDB dump. Numbers use RDB's length encoding, and times are little-endian i64.
  *
  *     nodes (`rdb-node.ts`) │ length │ last id │ first id │ highest deleted id │ entries added │ groups
  *     group    = name │ last id │ entries read │ pending: raw id, time, count │ consumers
  *     consumer = name │ seen │ active │ raw ids
- *     producers = seconds │ most messages │ for each: name, messages with name and id │ added │ duplicates
+ *     producers = seconds │ max messages │ per producer: name, messages with name and id │ added │ duplicates
  *
  * Type 19 adds the first id, the highest deleted id and the counts to type 15. Type 21 adds `active`. In Redis, type 26
  * ends with the producers, and in type 27 each group ends with the raw ids that have no consumer.
@@ -26,7 +26,7 @@ import { unpackNode } from './rdb-node.ts';
 /** The RDB type number that introduced each feature. */
 const SINCE = { counts: 19, activity: 21, producers: 26, unowned: 27 } as const;
 
-/** A pending id, until its consumer is read. */
+/** A pending entry that is being read. `delivery` is set later, when its consumer is read. */
 interface Open {
   readonly id: Id;
   readonly deliveredAt: number;
@@ -72,7 +72,7 @@ class StreamReader {
     }
     const added = yield* readExactLength(bytes);
     const duplicates = yield* readExactLength(bytes);
-    // Redis writes this part for every stream.
+    // Redis writes the producer section for every stream, so ignore it if it holds only the defaults.
     const isPreset = seconds === FIRST_SETTINGS.seconds && messagesMax === FIRST_SETTINGS.messagesMax;
     if (isPreset && added === 0n && messages.length === 0) return;
     this.#check(this.#builder.setProducers({ seconds, messagesMax, added, duplicates, messages }));
@@ -89,7 +89,7 @@ class StreamReader {
 
   *#node(): Reading<void> {
     const id = yield* readString(this.#bytes, ID_BYTES);
-    // A copy, because the chunk may be written over.
+    // Copy the id, because the input buffer may be overwritten.
     const base = typeof id === 'number' ? EMPTY : Buffer.from(id);
     const node = yield* readString(this.#bytes, this.#items.packedRoom);
     if (typeof node === 'number') return this.#items.giveUp();
@@ -150,7 +150,7 @@ class StreamReader {
     return { name, seenAt, activeAt: this.#type < SINCE.activity ? seenAt : yield* this.#time() };
   }
 
-  /** Reads the ids that a consumer has, or those that nobody has. */
+  /** Reads a list of pending ids, and sets their deliveries. The list holds one consumer's ids, or the unowned ids. */
   *#assign(
     open: ReadonlyMap<string, Open>,
     deliveryOf: (one: Open, place: number) => Delivery,

@@ -56,7 +56,7 @@ function timeBytes(time: number): Buffer {
 /** The number of pieces, followed by the pieces. */
 const counted = (pieces: readonly Buffer[]): Buffer => Buffer.concat([lengthOf(pieces.length), ...pieces]);
 
-/** The entries of each node. */
+/** Groups the entries into nodes. */
 function runsOf(entries: readonly StreamRow[]): readonly (readonly StreamRow[])[] {
   const runs: (readonly StreamRow[])[] = [];
   for (let from = 0, to = 0; from < entries.length; from = to) {
@@ -122,7 +122,7 @@ function producersBytes({ seconds, messagesMax, messages, added, duplicates }: W
   ]);
 }
 
-/** All that follows the nodes. */
+/** Encodes the part of a stream that follows its nodes: counters, groups and producers. */
 function tailOf(outline: Outline, isForRedis: boolean): Buffer {
   const { summary, groups, producers = { messages: [], ...FIRST_SETTINGS } } = outline;
   const form = isForRedis ? formOf(outline) : PLAIN;
