@@ -4,7 +4,7 @@ import { bytesText } from '../common/text/amounts.ts';
 import { bytesOf, escaped, textOf } from './keys.ts';
 import { grouped } from './words.ts';
 
-/** A string of a reply: whole, or its beginning. */
+/** A string in a reply: either complete, or truncated (`Cut`). */
 export type Text = string | Cut;
 
 export const isList = (answer: Answer | undefined): answer is readonly Answer[] => Array.isArray(answer);

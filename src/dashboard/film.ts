@@ -1,11 +1,12 @@
 /**
- * The film: a recording of a cluster's last minutes, for replay.
+ * The film: a recording of a cluster's last minutes, for replay. The server sends moments, each of which is either a
+ * full snapshot (a picture) or a change. A scene is the cluster's state at one time.
  *
  *     scene change change … │ scene change … │ scene change …
  *     ◄────── a reel ─────► │                │ ◄─ the present ─
  *
- * Any moment is the scene at the beginning of its reel with the changes up to then. A reel is short, so that this takes
- * about a millisecond even with thousands of partitions.
+ * A reel is a scene and the changes that follow it. To get the scene at any time, the changes of its reel are applied
+ * up to that time. Reels are short, so this takes about a millisecond even with thousands of partitions.
  */
 import { addAll } from '../common/util/add-to.ts';
 import type { Condition } from '../status/diagnosis/finding.ts';
@@ -50,14 +51,15 @@ export class Film {
     } else if (this.#latest !== undefined) this.#change(moment, this.#latest);
   }
 
-  /** Marks the state as unknown from the last moment until the next sample. */
+  /** Records a gap: the cluster's state is unknown from the last update until the next sample. */
   interrupt(): void {
     if (this.#latest !== undefined && this.#samples.at(-1)?.condition !== 'unknown')
       this.#samples.push({ at: this.#heardAt, condition: 'unknown' });
   }
 
   /**
-   * Merges in a server's recording. Older moments are kept, since a new leader has no recording of the time before it.
+   * Merges in a server's recording. Our own older moments are kept, because a new leader's recording starts only when
+   * it took over.
    */
   resume(moments: readonly Moment[]): void {
     const since = moments[0]?.at ?? Infinity;
@@ -73,12 +75,12 @@ export class Film {
     for (const moment of moments) this.take(moment);
   }
 
-  /** The time of the last moment. */
+  /** The time of the last update from the server. */
   get heardAt(): number {
     return this.#heardAt;
   }
 
-  /** Undefined until there is a picture. */
+  /** The current scene, or undefined until the first picture has arrived. */
   get latest(): Scene | undefined {
     return this.#latest;
   }
@@ -88,18 +90,18 @@ export class Film {
     return this.#reels[0]?.first.at ?? 0;
   }
 
-  /** The scene at this time, or the first one. */
+  /** The scene at this time, or the earliest scene if the time is before the film's start. */
   sceneAt(at: number): Scene | undefined {
     const reel = this.#reels.findLast(({ first }) => first.at <= at) ?? this.#reels[0];
     return reel?.changes.filter((change) => change.at <= at).reduce(changed, reel.first);
   }
 
-  /** Newest first. */
+  /** The events up to this time, newest first. */
   eventsUntil(at: number): readonly ClusterEvent[] {
     return this.#events.filter((event) => event.at <= at).reverse();
   }
 
-  /** The samples in a time range, one per change. Each holds until the next one, and the last one until `to`. */
+  /** The traffic samples in a time range. Each is valid until the next sample, and the last is repeated at `to`. */
   samplesIn(from: number, to: number): readonly Sample[] {
     const before = this.#samples.findLast(({ at }) => at < from);
     const within = this.#samples.filter(({ at }) => at >= from && at <= to);
@@ -108,7 +110,7 @@ export class Film {
     return last === undefined ? [] : [...samples, { ...last, at: to }];
   }
 
-  /** The last windows before this time, oldest first. */
+  /** The last `count` heartbeat windows up to this time, oldest first. */
   windowsUntil(at: number, count: number): readonly Window[] {
     const end = this.#windows.findLastIndex((window) => window.at <= at) + 1;
     return this.#windows.slice(Math.max(0, end - count), end);
@@ -157,7 +159,7 @@ export class Film {
     return new Map([...new Map([...before, ...changes])].filter(([, count]) => count !== NOT_EXPECTED));
   }
 
-  /** Adds the events that are new. Each picture repeats the latest ones. */
+  /** Adds the events that are not known yet. Duplicates occur because each picture repeats the latest events. */
   #note(events: readonly ClusterEvent[]): void {
     const last = this.#events.at(-1)?.number ?? 0;
     addAll(
@@ -169,8 +171,8 @@ export class Film {
 }
 
 /**
- * Combines both sources: `head` has more exact times, but only `condition` shows a lost quorum, refused writes, or a
- * gap in the film.
+ * The cluster's state, from the scene's summary (`head`) and the traffic sample (`condition`). `head` has more exact
+ * times, but only `condition` shows a lost quorum, refused writes, or a gap in the film.
  */
 function stateOf(head: Head | undefined, condition: Condition | undefined): string {
   if (condition === 'unavailable' || condition === 'read-only' || condition === 'unknown') return condition;

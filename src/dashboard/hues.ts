@@ -1,8 +1,8 @@
 /**
- * Which colour a slave has.
+ * Assigns a colour to each slave.
  *
- * Up to six slaves have a hue each, and these can be told apart with every kind of colour blindness. With more slaves,
- * hues would be ambiguous. Then neighbours alternate between two greys, and only the chosen slave has a hue.
+ * With up to six slaves, each has its own hue, and the hues can be told apart with every kind of colour blindness. With
+ * more slaves, neighbours on the ring alternate between two greys, and only the highlighted slave has a hue.
  */
 import type { Scene } from './scene.ts';
 

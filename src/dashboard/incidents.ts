@@ -1,18 +1,18 @@
 /**
- * Turns the log of events into incidents: a death, and all that followed from it.
+ * Groups the event log into incidents. An incident is a slave's failure and the recovery that follows.
  *
  *     declared-dead s3 ─► promoted: s1 40, s2 49 ─► healthy          one incident
- *     declared-dead s3 ─► declared-dead s2 ─► … ─► healthy           one as well: they overlap
+ *     declared-dead s3 ─► declared-dead s2 ─► … ─► healthy           also one incident: the failures overlap
  */
 import type { ClusterEvent, Shares } from '../common/message/admin.ts';
 
 export interface Incident {
   /** The number of the incident's first event. */
   readonly number: number;
-  /** When the first slave to die was last heard. */
+  /** The time of the last sign of life from the first slave that failed. */
   readonly since: number;
   readonly deaths: readonly Death[];
-  /** When the last partition was given to another owner, and to whom. */
+  /** When the last failover finished, and how many partitions each slave has taken over. */
   readonly newOwners?: { readonly at: number; readonly shares: Shares };
   /** When the incident ended, and whether there were enough slaves to replace all replicas. */
   readonly end?: { readonly at: number; readonly hasAllReplicas: boolean };

@@ -1,5 +1,5 @@
 /**
- * Keys and values as the page handles them: strings with one character for each byte, and as text for people.
+ * The page holds keys and values as binary strings, with one character per byte. This file converts them for display:
  *
  *     Grüße             valid text                    shown as it is
  *     \x89PNG\r\n       anything else                 shown with escapes, as redis-cli does
@@ -21,7 +21,7 @@ export function bytesOf(text: string): string {
 /** Control characters that a text field would change or not show; a tab and a line feed are fine. */
 const UNSEEN = /[\u0000-\u0008\u000b-\u001f\u007f]/;
 
-/** Undefined if these bytes are no text that people could read and type. */
+/** Decodes bytes as UTF-8. Returns undefined if they are invalid, or contain control characters (`UNSEEN`). */
 export function textOf(bytes: string): string | undefined {
   if (UNSEEN.test(bytes)) return undefined;
   try {
@@ -61,7 +61,7 @@ export const prefixPattern = (prefix: string): string => `${prefix.replace(/[\\*
 export const isPattern = (typed: string): boolean => /[*?[]/.test(typed);
 
 export interface Folder {
-  /** The beginning that its keys share, up to and including a colon. */
+  /** The common prefix of the folder's keys, up to and including a colon. */
   readonly prefix: string;
   readonly keys: number;
 }
@@ -75,7 +75,10 @@ export interface Level {
 /** Sorts user:2 before user:10. */
 export const compareKeys = new Intl.Collator('en', { numeric: true }).compare;
 
-/** Sorts keys that begin with `prefix` into folders, by the next colon. A folder of one key is only that key. */
+/**
+ * Groups keys that begin with `prefix` into folders, by the next colon. A key that would be alone in its folder is
+ * listed directly.
+ */
 export function levelOf(keys: readonly string[], prefix: string): Level {
   const groups = new Map<string, string[]>();
   const single: string[] = [];
@@ -104,7 +107,7 @@ export const flatLevel = (keys: readonly string[]): Level => ({ folders: [], key
 
 const inOrder = (keys: readonly string[]): readonly string[] => [...keys].sort(compareKeys);
 
-/** "never", "in 40 s", "in 3 h". `ttlMs` as PTTL answers. */
+/** Formats a PTTL reply, such as "never", "in 40 s" or "in 3 h". */
 export function expiryText(ttlMs: number): string {
   if (ttlMs < 0) return 'never';
   const units = [

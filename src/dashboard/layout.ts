@@ -1,12 +1,12 @@
 /**
- * Where everything stands on the ring: every partition is a column in the arc of its owner.
+ * The layout of the ring diagram. Each slave has an arc, and each partition is a column in its owner's arc.
  *
  *        ▓▓▓▓▓▓▓▓▓ ░░░░░░░░░        outer band    the owner
  *        ░░░░▒▒▒▒▒ ▓▓▓▓▒▒▒▒▒        inner bands   the replicas
  *           s1        s2
  *
- * Position says who owns a partition, and the inner bands who holds its replicas. Within an arc, columns with the same
- * replicas stand together, so that they form runs. Angles are in radians, clockwise from the top.
+ * A column's position shows the partition's owner, and its inner bands show the slaves that hold its replicas. Within
+ * an arc, columns with the same replicas are adjacent. Angles are in radians, clockwise from the top.
  */
 import type { Phase, PictureSlave, Row } from '../status/picture.ts';
 import type { Scene } from './scene.ts';
@@ -17,12 +17,12 @@ export interface Sector {
   readonly slave: PictureSlave;
   readonly from: number;
   readonly to: number;
-  /** The partitions that the slave owns. */
+  /** The number of partitions that the slave owns. */
   readonly own: number;
 }
 
 export interface DrawnReplica {
-  /** Undefined if no slave is left to hold the replica. */
+  /** The slave that holds or should hold the replica, or undefined if no slave is available. */
   readonly slave: string | undefined;
   readonly state: 'there' | 'copying' | 'missing';
 }
@@ -51,7 +51,7 @@ export interface Layout {
   readonly depth: number;
 }
 
-/** With more copies than this, the bands would be too thin to see. */
+/** The maximum number of replica bands. More bands would be too thin to see. */
 const DEPTH_MAX = 6;
 
 /** The gap between two arcs, and the least width of an arc. Both are smaller where there are many slaves. */
@@ -81,7 +81,7 @@ const orderOf = ({ members }: Row, copies: readonly DrawnReplica[]): string => {
 };
 
 interface Held extends Pick<Column, 'partition' | 'phase' | 'copies'> {
-  /** Columns with the same replicas stand together. */
+  /** The sort key, which makes columns with the same replicas adjacent. */
   readonly order: string;
 }
 
@@ -99,7 +99,7 @@ function columnsOf({ slave, from, to }: Sector, held: readonly Held[]): readonly
     }));
 }
 
-/** Arcs as long as the shares of their slaves, but never too short to be seen. */
+/** Gives each slave an arc in proportion to the partitions that it owns, with a minimum width so that it is visible. */
 function sectorsOf(slaves: readonly PictureSlave[], ownOf: (id: string) => number): readonly Sector[] {
   const count = slaves.length;
   const gap = count < 2 ? 0 : Math.min(GAP.most, GAP.all / count);
@@ -122,8 +122,8 @@ function sectorsOf(slaves: readonly PictureSlave[], ownOf: (id: string) => numbe
 }
 
 /**
- * The replicas that a partition has, and those that it lacks. They are counted from the number that the operator asked
- * for, so that a replica which no slave is left to hold is missing, too.
+ * A partition's existing and missing replicas. The list is padded to the configured number (`depth`), so a replica
+ * shows as missing even if no slave is available to hold it.
  */
 export function replicasIn(
   { members, wanted, learner }: Row,
@@ -131,14 +131,14 @@ export function replicasIn(
 ): readonly DrawnReplica[] {
   const [owner] = members;
   const there = members.slice(1).filter((slave) => !dead.has(slave));
-  // Where the owner is dead, one of the replicas takes its place. Only then is it known where the next ones will be.
+  // If the owner is dead, the placement of new replicas is not known until a replica has been promoted.
   const isOrphan = owner !== undefined && dead.has(owner);
   const lacking = isOrphan ? [] : wanted.filter((slave) => slave !== owner && !there.includes(slave));
   const copies: readonly DrawnReplica[] = [
     ...there.map((slave) => ({ slave, state: 'there' }) as const),
     ...lacking.map((slave) => ({ slave, state: slave === learner ? 'copying' : 'missing' }) as const),
   ];
-  // While one replica replaces another, there is one too many.
+  // While a replica is being replaced, the list has one more entry than there are bands.
   const shown = copies.slice(0, depth).sort((a, b) => ((a.slave ?? '') < (b.slave ?? '') ? -1 : 1));
   const holes = Array.from(
     { length: depth - shown.length },

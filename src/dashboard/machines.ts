@@ -1,4 +1,4 @@
-/** What the status says about machines, in the dashboard's words. */
+/** Derives the dashboard's texts and figures about servers from the cluster status. */
 import { roleOf } from '../status/diagnosis/machines.ts';
 import type { ServerState, SlaveStatus, Status } from '../common/message/admin.ts';
 import type { ProcessReport } from '../common/message/process-reports.ts';
@@ -24,7 +24,9 @@ export const SERVER_ROLES: Readonly<Record<ServerState, string>> = {
   down: 'down',
 };
 
-/** What a process does for the data. Undefined for a coordination server. */
+/**
+ * A process's replication role, such as master or replica. Undefined for a coordination server, which holds no keys.
+ */
 export function roleText(report: ProcessReport, status: Status): string | undefined {
   const { slave } = report;
   if (slave === undefined) return undefined;
@@ -33,7 +35,7 @@ export function roleText(report: ProcessReport, status: Status): string | undefi
   return isShared ? `owner of ${slave.own.partitions}, replica of ${slave.previous.partitions}` : role;
 }
 
-/** A `piazza-server` is known by its address for clients. */
+/** The address that identifies a process in the dashboard. For a `piazza-server`, this is its client address. */
 export const addressOf = ({ slave, server, machine }: ProcessReport): string =>
   slave?.address ??
   (/:\d+$/.test(machine) && server?.state === 'down' ? machine : server?.address) ??

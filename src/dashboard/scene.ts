@@ -1,4 +1,4 @@
-/** A scene is the cluster at one moment: a picture, with the changes that came after it. */
+/** A scene is the cluster's state at one time: a snapshot from the server (`Picture`), with later changes applied. */
 import {
   type Head,
   type Phase,
@@ -14,7 +14,7 @@ export interface Scene {
   readonly at: number;
   readonly settings: PictureSettings;
   readonly head: Head;
-  /** In the order of their names, s2 before s10. */
+  /** The slaves in natural order of their names, so s2 comes before s10. */
   readonly slaves: readonly PictureSlave[];
   readonly rows: readonly Row[];
 }
@@ -66,10 +66,10 @@ function withRows(
 export const canRebuild = ({ slaves, settings }: Scene): boolean =>
   slaves.filter(({ state }) => state !== 'dead').length >= settings.replicas;
 
-/** Whether the owner takes writes. */
+/** Whether a partition in this phase accepts writes. */
 export const isOpen = (phase: Phase): boolean => phase === 'open' || phase === 'assumed';
 
-/** Whether a partition has all its copies, where they should be. */
+/** Whether a partition is available, and its owner and replicas are exactly as planned. */
 export const isDone = ({ phase, members, wanted, learner }: Row): boolean =>
   phase === 'open' &&
   learner === undefined &&
@@ -95,7 +95,7 @@ export function countsOf({ rows }: Scene): Counts {
   };
 }
 
-/** How many partitions a slave owns, and of how many it has a copy. */
+/** The number of partitions that a slave owns, and the number that it holds as a replica. */
 export interface Held {
   readonly own: number;
   readonly copies: number;

@@ -1,11 +1,11 @@
-/** What a server says of its clients and commands: the replies to SLOWLOG GET, CLIENT LIST and INFO, taken apart. */
+/** Parses the replies of SLOWLOG GET, CLIENT LIST and INFO. */
 import type { Answer } from '../common/message/console.ts';
 import { bytesText } from '../common/text/amounts.ts';
 import { isCut, listOf, readableOf, scalarOf, startOf, textsOf, typedText, wordOf } from './answers.ts';
 
 export interface Slow {
   readonly id: string;
-  /** Milliseconds since 1970, by the clock of that server. */
+  /** When the command ran, in milliseconds since 1970, by the reporting server's clock. */
   readonly at: number;
   readonly tookMs: number;
   readonly words: readonly string[];
@@ -82,13 +82,13 @@ export function clientsIn(answer: Answer): ClientList {
   return { clients: lines.map((line) => fieldsIn(line, ' ')), isCut: isCut(scalarOf(answer)) };
 }
 
-/** A line of INFO, such as that of one command, at all servers. */
+/** One INFO line, such as the statistics of one command, summed over all servers. */
 export interface Statistic {
   readonly name: string;
   readonly sumOf: (field: string) => number;
 }
 
-/** The lines that begin with `prefix`, named by the rest of their names. */
+/** Sums the INFO lines that begin with `prefix`, such as `cmdstat_`. The results are named without the prefix. */
 export function statisticsIn(infos: readonly Answer[], prefix: string): readonly Statistic[] {
   const lines = infos.flatMap((info) => wordOf(info).split('\r\n')).filter((line) => line.startsWith(prefix));
   const byName = new Map<string, readonly Fields[]>();

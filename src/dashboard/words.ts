@@ -1,4 +1,4 @@
-/** What the dashboard says about a scene, in sentences for people who see it for the first time. */
+/** The dashboard's texts about the cluster's state, worded for people who are new to Piazza. */
 import { bytesText, counted, durationText } from '../common/text/amounts.ts';
 import { SLOTS } from '../common/ids.ts';
 import type { ConsoleServer } from '../common/message/console.ts';
@@ -17,7 +17,8 @@ export const sentence = (text: string): string =>
   `${/^[a-z]+[,:]? /.test(text) ? capitalized(text) : text}${text.endsWith('.') ? '' : '.'}`;
 
 /**
- * Whether an id was derived from the address, as that of a `piazza-server` may be, so that showing both is redundant.
+ * Whether a slave's id is just its address in another form, so that showing both would be redundant. A `piazza-server`
+ * may have such an id.
  */
 export const isNamedAfter = (id: string, address: string): boolean => id === address.replace(':', '-');
 
@@ -34,8 +35,8 @@ const MEANING = {
 export type StateWord = 'starting' | Scene['head']['state'];
 
 /**
- * The word in the middle of the ring. It also uses the partition counts, because the server's own state lags a moment
- * behind.
+ * The cluster's state in one word, for the centre of the ring diagram. It also uses the partition counts, because the
+ * state that the server reports lags slightly behind them.
  */
 export function stateWord(scene: Scene, { unavailable, readOnly, lost }: Counts): StateWord {
   const { head } = scene;

@@ -1,15 +1,15 @@
 /**
  * An edit of a key, with its preconditions.
  *
- * Invariant: an edit writes nothing unless the server has what the user saw. Checks and writes run as one script, so nothing
- * comes between them, however busy the key is.
+ * Invariant: an edit writes nothing unless the data on the server still matches what the user saw. Checks and writes
+ * run atomically in one Lua script, however busy the key is.
  */
 import type { Command } from '../../common/message/console.ts';
 import { isCut, type Text } from '../answers.ts';
 
 export interface Check {
   readonly command: Command;
-  /** The reply that `command` must give, alone or in a list of one. Undefined stands for nil. */
+  /** The expected reply of `command`, which may be wrapped in a one-element list. Undefined stands for nil. */
   readonly is: Text | undefined;
   /** The message for the user if the check fails. */
   readonly otherwise: string;
@@ -31,8 +31,8 @@ export const unchanged = (command: Command, is: Text | undefined): Check => ({
 });
 
 /**
- * The element at `at`, its run of equal neighbours, and the first different element on each side. All are checked,
- * because an equal element may have moved to its index.
+ * The elements to check before editing index `at`: the run of equal elements around it, and the first different element
+ * on each side. Checking `at` alone would not notice a shift that put an equal element there.
  */
 export function withNeighbours<One>(
   all: readonly One[],
@@ -46,8 +46,8 @@ export function withNeighbours<One>(
 }
 
 /**
- * For each step, ARGV has the expected reply, the number of words, and the words. Returns the number of the failed
- * check, or 0.
+ * The script that runs an edit. For each command, ARGV has the expected reply, the argument count, and the arguments.
+ * It returns the 1-based number of the first failed check, or 0 on success.
  */
 const SCRIPT = `local at, step = 1, 1
 while ARGV[at] do
@@ -76,7 +76,10 @@ export function scriptOf(key: string, { checks, writes }: Edit): Command {
   ];
 }
 
-/** A comparable form of a value. Equal strings have equal marks if they were truncated at the same length. */
+/**
+ * Encodes a value for comparison: `-` for nil, `=` and the string, or `#` and the SHA-1 of a truncated string. Two
+ * results are comparable only if the same truncation limit was used.
+ */
 export function markOf(text: Text | undefined): string {
   if (text === undefined) return '-';
   return isCut(text) ? `#${text.sha1}` : `=${text}`;

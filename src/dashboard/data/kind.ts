@@ -1,4 +1,4 @@
-/** What the data browser must know of a type of collection: how to read a page of it, and how to change an element. */
+/** The data browser's interface to a collection type: how to read a page of elements, and how to edit an element. */
 import type { Answer, Command } from '../../common/message/console.ts';
 import type { Text } from '../answers.ts';
 import type { Edit } from './edit.ts';
@@ -25,13 +25,16 @@ export interface Page<Found = Row> {
 /** A way to page through a collection. A position is an index, a cursor or an id. */
 export interface Reader {
   readonly first: string;
-  /** `indexed`: positions are numbers from 0. `sparse`: most elements are passed over, so a page takes many commands. */
+  /**
+   * `indexed`: positions are zero-based indices. `sparse`: a filter skips most elements, so filling a page may take
+   * many commands.
+   */
   readonly manner?: 'indexed' | 'sparse' | undefined;
   command(from: string, count: number): Command;
   page(answer: Answer, from: string, count: number): Page;
 }
 
-/** An element that is to be changed, among those of its page. */
+/** The element that is being edited (`row`), and all rows of its page. */
 export interface Chosen {
   readonly row: Row;
   readonly rows: readonly Row[];
@@ -43,26 +46,28 @@ export interface Kind {
   readonly units: readonly [one: string, many: string];
   /** The command that counts the elements. */
   readonly count: string;
-  /** The heading of `Row.id`. */
+  /** The column heading for `Row.id`. */
   readonly id?: string;
   readonly columns: readonly string[];
-  /** An element is any number of field-value pairs, as in a stream. */
+  /** Set if each element consists of any number of field-value pairs, as a stream entry does. */
   readonly hasPairs?: true;
-  /** What can be typed to find elements. */
+  /** The hint text of the search box. */
   readonly searchHint: string;
   reader(key: string, search: string, size: number): Reader;
   /** The command that asks when the named elements expire. Omitted if elements cannot expire. */
   expiries?(key: string, names: readonly string[]): Command;
-  /** `place`: one of `places`. */
+  /** The edit that adds an element. `place` is the user's choice from `places`. */
   add(key: string, cells: readonly string[], place: string | undefined): Edit;
   /** Where a new element can go, if there is a choice. */
   readonly places?: readonly string[];
-  /** Left out if elements never change. */
+  /** The edit that changes an element. Omitted for types whose elements are immutable. */
   change?(key: string, chosen: Chosen, cells: readonly string[]): Edit;
   remove(key: string, chosen: Chosen): Edit;
 }
 
-/** What the dialog of an element needs: `add` for a new one, and `change` and `remove` for one that was chosen. */
+/**
+ * The parts of `Kind` that the element dialog uses: `add` for a new element, `change` and `remove` for an existing one.
+ */
 export type Editing = Pick<Kind, 'units' | 'columns'> & Partial<Kind>;
 
 export const HEAD = 'at the head';

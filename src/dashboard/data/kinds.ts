@@ -53,7 +53,7 @@ const hash: Kind = {
     const adding = this.add(key, cells, undefined);
     const removal = this.remove(key, chosen);
     const isTimed = expiresAt !== undefined && expiresAt !== NO_EXPIRY;
-    // HSET would make the field live for ever.
+    // Use HSETEX for a field with an expiry time, which HSET would remove.
     const expiry = field === name ? ['KEEPTTL'] : ['PXAT', `${expiresAt}`];
     const writes = isTimed ? [['HSETEX', key, ...expiry, 'FIELDS', '1', field, value]] : adding.writes;
     if (isTimed && field === name) return { checks: removal.checks, writes };
@@ -118,7 +118,10 @@ const zset: Kind = {
   }),
 };
 
-/** Redis cannot remove by index. So the element gets this value, which is then removed. It is random, so no list has it. */
+/**
+ * Redis cannot remove a list element by index. So the element is overwritten with this value, which LREM then removes.
+ * The value is random, so that it does not occur in real data.
+ */
 const TOMBSTONE = 'piazza:removed:5c1f0a7e9b3d4c62a8e4d0f7b6193e2d';
 
 const list: Kind & Required<Pick<Kind, 'change'>> = {
@@ -177,7 +180,7 @@ const renaming = (adding: Edit, removal: Edit): Edit => ({
   writes: [...adding.writes, ...removal.writes],
 });
 
-/** `width`: how many strings of the reply make a row. */
+/** A reader that uses a scan command. `width` is the number of strings per row in the reply. */
 const scan = (command: Command, pattern: string, width: number): Reader => ({
   first: '0',
   manner: pattern === '' ? undefined : 'sparse',

@@ -24,7 +24,7 @@ export const stream: Kind = {
     },
   }),
   add: (key, cells) => ({ checks: [], writes: [['XADD', key, '*', ...cells]] }),
-  // An entry never changes, and its id is never used again.
+  // No precondition is needed: an entry never changes, and its id is never reused.
   remove: (key, { row }) => ({ checks: [], writes: [['XDEL', key, row.id ?? '']] }),
 };
 

@@ -1,8 +1,8 @@
 /**
- * A value as it is edited: as text, as JSON with line breaks, or with escapes if it is no text.
+ * The editable form (draft) of a value: plain text, pretty-printed JSON, or text with escapes for binary data.
  *
- * Whatever was not changed is written back byte for byte. So JSON gets line breaks only if taking them out again gives
- * the same bytes.
+ * Whatever the user did not change is written back byte for byte. So JSON is pretty-printed only if removing the white
+ * space again gives the original bytes.
  */
 import { isCut, readableOf, startOf, type Text } from '../answers.ts';
 import { bytesOf, escaped, unescaped } from '../keys.ts';
@@ -18,21 +18,21 @@ export function draftOf(value: Text): Draft {
   const text = readableOf(value);
   if (text === undefined) return { form: 'escaped', text: escaped(startOf(value)) };
   const json = /^[[{]/.test(text) && !isCut(value) ? parsed(text) : undefined;
-  // Indentation grows with the square of the depth, and a great depth exhausts the stack.
+  // Deeply nested JSON is not pretty-printed: its indentation grows quadratically, and it could overflow the stack.
   if (json === undefined || depthOf(text) > DEPTH_MAX || JSON.stringify(json) !== text)
     return { form: 'text', text };
   return { form: 'json', text: JSON.stringify(json, undefined, 2) };
 }
 
-/** The bytes to be written; undefined if there is a wrong escape. */
+/** The bytes to write for a draft, or undefined if it has an invalid escape sequence. */
 export function valueOf({ form, text }: Draft): string | undefined {
   if (form === 'escaped') return unescaped(text);
-  // Only blanks are taken out: a parser would round a long number that was typed.
+  // Strip white space instead of serializing the parsed JSON, which would round long numbers.
   const isJson = form === 'json' && parsed(text) !== undefined;
   return bytesOf(isJson ? text.replace(STRINGS_AND_BLANKS, '$1') : text);
 }
 
-/** Throws what to tell the user if there is a wrong escape. */
+/** The bytes of all drafts. Throws a message for the user if a draft has an invalid escape sequence. */
 export const valuesOf = (drafts: readonly Draft[]): readonly string[] =>
   drafts.map((draft) => {
     const value = valueOf(draft);

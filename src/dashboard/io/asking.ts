@@ -4,13 +4,13 @@ import { useEffect, useState } from 'preact/hooks';
 import { messageOf } from '../../common/util/thrown.ts';
 
 export interface Asked<Value> {
-  /** The last answer. It stays while the next one is on its way, but not after an error. */
+  /** The latest result. It is kept while the next request is in flight, and cleared by an error. */
   readonly value?: Value;
   readonly error?: string;
   readonly isWaiting: boolean;
 }
 
-/** Asks whenever an input has changed. The answer to an earlier question is dropped. */
+/** Calls `ask` whenever one of `inputs` changes. Results of superseded calls are ignored. */
 export function useAsked<Value>(ask: () => Promise<Value>, inputs: readonly unknown[]): Asked<Value> {
   const [asked, set] = useState<Asked<Value>>({ isWaiting: true });
   useEffect(() => {
@@ -28,7 +28,7 @@ export function useAsked<Value>(ask: () => Promise<Value>, inputs: readonly unkn
 }
 
 export interface Action {
-  /** Does nothing while another action runs, so that a double click writes once. */
+  /** Starts an action, unless one is already running. So a double click does not write twice. */
   readonly start: (action: () => Promise<void>) => void;
   readonly isRunning: boolean;
   readonly error: string | undefined;
@@ -48,7 +48,7 @@ export function useAction(): Action {
   return { start, isRunning, error };
 }
 
-/** A number that changes at each call of the function: an input for `useAsked`. */
+/** A counter, and a function that increments it. Pass the counter to `useAsked` as an input to trigger reloads. */
 export function useRefresh(): readonly [count: number, refresh: () => void] {
   const [count, set] = useState(0);
   return [count, () => set((before) => before + 1)];

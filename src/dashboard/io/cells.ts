@@ -1,8 +1,8 @@
 /**
- * Paints a ring of very many slaves: each slave is one cell, and its troubled partitions are a coloured part of that
- * cell.
+ * Paints the ring for clusters with very many slaves. Each slave is one cell, and its unhealthy partitions are a
+ * coloured stripe in that cell.
  *
- * The part's size is proportional to their number, but never too thin to be seen.
+ * The stripe's width is proportional to the number of those partitions, with a minimum so that it stays visible.
  */
 import type { Column, Sector } from '../layout.ts';
 import { isOpen } from '../scene.ts';
@@ -10,13 +10,13 @@ import { type Bands, type Drawing, shadeOf, tintOf } from './drawing.ts';
 import type { Pen } from './pen.ts';
 
 const SEEN_PX = 3;
-/** The bands of copies are paler than that of the owners. */
+/** The opacity of the replica bands, which are paler than the owners' band. */
 const PALE = 0.45;
 
 interface Trouble {
   closed: number;
   lost: number;
-  /** Missing replicas, in each band. */
+  /** The number of missing replicas in each replica band of the ring. */
   readonly missing: number[];
 }
 

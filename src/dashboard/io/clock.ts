@@ -1,4 +1,4 @@
-/** Times for people, in their time zone. */
+/** Formats timestamps for display, in the browser's time zone. */
 
 /** The time in 24-hour form, as in the server's log. */
 export const timeOfDay = (at: number): string => new Date(at).toLocaleTimeString('en-GB');

@@ -20,7 +20,7 @@ export const run = (
 ): Promise<readonly Answer[]> =>
   fetchJson('console', { ...POST, body: JSON.stringify({ ...options, commands }) });
 
-/** Runs one command. Rejects with its error. */
+/** Runs one command. Rejects if the reply is an error. */
 export async function runOne(command: Command, options: Options = {}): Promise<Answer> {
   const [answer = []] = await run([command], options);
   const error = errorIn(answer);

@@ -9,9 +9,9 @@ import type { Live } from './live.ts';
 import { useStatus } from './status.ts';
 
 export interface Present {
-  /** Undefined while the server does not answer. */
+  /** The current status, or undefined while the server does not answer. */
   readonly status: Status | undefined;
-  /** The last status received, which may be stale: good for names, but not for states or figures. */
+  /** The last status received, which may be stale. Use it only to look up names, not for states or figures. */
   readonly lastStatus: Status | undefined;
   readonly diagnosis: Diagnosis;
 }

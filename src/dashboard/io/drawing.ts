@@ -1,4 +1,4 @@
-/** What the ring is painted from, where its bands lie, and how the chosen slave stands out. */
+/** The inputs for painting the ring diagram, the geometry of its bands, and the highlighting of one slave. */
 import { hasHues, hueOf, type Theme } from '../hues.ts';
 import type { Layout } from '../layout.ts';
 import type { Scene } from '../scene.ts';
@@ -11,14 +11,17 @@ export interface Drawing {
   readonly size: number;
   /** Device pixels per CSS pixel. */
   readonly scale: number;
-  /** The slave that is pointed at; the others are dimmed. */
+  /** The highlighted slave; all other slaves are dimmed. */
   readonly chosen: string | undefined;
   /** The partition that is outlined. */
   readonly framed: number | undefined;
   readonly isStill: boolean;
 }
 
-/** Where the bands lie. */
+/**
+ * The ring's geometry: its outer radius, the thickness of the owner band and of a replica band, and the gap between
+ * bands.
+ */
 export interface Bands {
   readonly outer: number;
   readonly thick: number;

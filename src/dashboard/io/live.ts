@@ -1,8 +1,8 @@
 /**
- * Follows the cluster: the recording first, and then what changes.
+ * Keeps the page up to date: loads the server's recording of the last minutes, then follows its stream of changes.
  *
- * The page closes its stream while nobody can see it, because browsers open only six of them to a server. The stream
- * reconnects by itself. If nothing has come for a while, the page says so.
+ * The stream is closed while the page is hidden, because browsers allow only six connections per server. It reconnects
+ * automatically. If no update arrives for a while, the page shows a warning.
  */
 import type { Moment } from '../../status/picture.ts';
 import { Film } from '../film.ts';
@@ -15,8 +15,8 @@ const SILENT_MS = 3_000;
 const SILENT_TIMEOUTS = 3;
 const RETRY_MS = 1_000;
 /**
- * The timeout for loading the recording, which has megabytes. The link may be slow, and no other attempt begins
- * meanwhile.
+ * The timeout for loading the recording. It is long because the recording can be several megabytes, and the connection
+ * may be slow. No retry starts while it is loading.
  */
 const RECORDING_MS_MAX = 30_000;
 const FRAME_MS = 16;
@@ -30,7 +30,7 @@ export class Live {
   /** Why no updates arrive; undefined while they do. */
   trouble: string | undefined;
   #stream: EventSource | undefined;
-  /** Aborts the request for the recording. Set while that is loading. */
+  /** Aborts the request for the recording. Set only while that request is in flight. */
   #loading: AbortController | undefined;
   #heardAt = performance.now();
   #isTold = false;

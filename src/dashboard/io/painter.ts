@@ -1,10 +1,10 @@
 /**
- * Paints the ring, and moves columns to where they belong.
+ * Paints the ring diagram, and animates partitions that change position.
  *
- *     up to 40 slaves   each partition is a column, and a column that gets another owner walks along the ring
- *     more              a partition would be thinner than the eye can see, so each slave is one cell (`cells.ts`)
+ *     up to 40 slaves   each partition is a column, which moves along the ring when its owner changes
+ *     more slaves       partitions would be too thin to see, so each slave is one cell (`cells.ts`)
  *
- * A ring that stands still is painted once, and costs nothing after that.
+ * While nothing is animated, the ring is painted only once.
  */
 import { hasHues } from '../hues.ts';
 import type { Column, DrawnReplica } from '../layout.ts';
@@ -14,12 +14,12 @@ import { type Bands, bandsOf, type Drawing, innerRadius, shadeOf, tintOf } from 
 import { type Arc, Pen } from './pen.ts';
 import { paintStreams } from './streams.ts';
 
-/** With more slaves than this, each is one cell. */
+/** With more slaves than this, each slave is painted as a single cell. */
 const COLUMNS_MAX = 40;
 /** Columns that are at least this wide have gaps between them, and can be pointed at. */
 export const FINE_PX = 2.6;
 
-/** How fast columns walk: after this time they have gone two thirds of the way. */
+/** The time constant of the animation: after this time, a column has moved about two thirds of the way. */
 const WALK_MS = 170;
 
 interface Walker {
@@ -30,8 +30,8 @@ interface Walker {
 }
 
 /**
- * Neighbouring columns that look the same and stand still. They are painted as one, so thousands cost no more than a
- * few dozen.
+ * Adjacent columns that look the same and are not moving. They are painted as a single arc, so thousands of columns
+ * cost no more than a few dozen.
  */
 interface Run {
   readonly column: Column;
@@ -78,7 +78,7 @@ export class Painter {
     return runs.some(({ lift, look }) => lift > 0 || look.includes('copying'));
   }
 
-  /** Moves a column by one step to where it belongs. */
+  /** Moves a column one animation step towards its target position. */
   #walked({ partition, angle, width }: Column, ease: number): Walker {
     const walker = this.#walkers.get(partition) ?? { angle, width, lift: 0 };
     this.#walkers.set(partition, walker);
@@ -112,7 +112,7 @@ export class Painter {
   }
 }
 
-/** Makes the last run longer if the next one looks the same and both stand still. */
+/** Merges `next` into `last` if they look the same and neither is moving. Returns whether it did. */
 function hasJoined(last: Run | undefined, next: Omit<Run, 'look'>): boolean {
   if (last === undefined || last.lift > 0 || next.lift > 0 || last.look !== lookOf(next.column)) return false;
   last.to = next.to;
@@ -142,8 +142,8 @@ function paintRun(pen: Pen, { column, from, to, lift }: Run, deps: PainterDeps):
 }
 
 /**
- * The owner's band is full if the partition is open, half if it is read-only, an edge if it is unavailable, and red if
- * it is lost.
+ * Paints a partition's owner band: at full height if the partition is available, at half height if it is read-only, as
+ * a thin line if it is unavailable, and in red if it is lost.
  */
 function paintOwner(
   pen: Pen,
@@ -160,7 +160,10 @@ function paintOwner(
   pen.fill({ ...arc, height }, isDead ? theme.danger : tintOf(drawing, owner), shade);
 }
 
-/** A missing replica is easily overlooked among greys or thousands of columns, so there it gets the warning colour. */
+/**
+ * Paints one replica. A missing replica is normally a gap. If the ring is grey or its columns are very thin, a gap
+ * would be overlooked, so the warning colour is used instead.
+ */
 function paintReplica(
   pen: Pen,
   { slave, state }: DrawnReplica,

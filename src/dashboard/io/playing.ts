@@ -1,7 +1,7 @@
 /**
- * Which time is shown: the present, or one in the past that is held or played.
+ * The playback state of the dashboard: live, paused at a past time, or replaying.
  *
- * A replay slows down while keys are unavailable, because that is over before one can look.
+ * A replay slows down while keys are unavailable, because a failover is otherwise too quick to follow.
  */
 import { useEffect, useState } from 'preact/hooks';
 
@@ -17,14 +17,16 @@ export interface Playing {
   readonly span: number;
   readonly showSpan: (ms: number) => void;
   readonly isSlow: boolean;
-  /** Shows this time and stands still. */
+  /** Pauses at this time. */
   readonly hold: (at: number) => void;
-  /** Shows what happened from this time on. */
+  /** Replays from this time on. */
   readonly play: (from: number) => void;
   readonly backToLive: () => void;
 }
 
-/** The spans of the timeline. The short one is precise to a tenth of a second; the long one covers the whole film. */
+/**
+ * The time spans that the timeline can show. `short` resolves a tenth of a second; `long` covers the whole recording.
+ */
 export const SPANS = { short: 2 * 60_000, long: FILM_MS };
 
 const FRAME_MS = 50;

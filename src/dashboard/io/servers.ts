@@ -10,10 +10,10 @@ import { fetchJson, POST, runOne } from './commands.ts';
 export const findServers = (): Promise<readonly ConsoleServer[]> => fetchJson('servers', POST);
 
 export interface Answers {
-  /** The answers so far. A silent server holds up no other. */
+  /** The answers received so far. An unresponsive server does not delay the answers of the others. */
   readonly answers: readonly { readonly server: ConsoleServer; readonly answer: Answer }[];
   readonly failures: readonly string[];
-  /** How many servers were asked. Undefined until one has answered or failed. */
+  /** How many servers were asked. Undefined until the first server has answered or failed. */
   readonly asked: number | undefined;
   readonly reload: () => void;
 }

@@ -1,17 +1,19 @@
-/** Follows the status of the cluster, which has what the live picture lacks: machines, their usage, and databases. */
+/**
+ * Polls the cluster's status, which has data that the live stream lacks: hosts, their resource usage, and databases.
+ */
 import { useEffect, useState } from 'preact/hooks';
 
 import type { Status } from '../../common/message/admin.ts';
 import { fetchJson } from './commands.ts';
 
 const EVERY_MS = 1_000;
-/** A large cluster has a long status, and is asked less often. */
+/** The polling interval grows with the number of slaves, because the status of a large cluster is large. */
 const MS_PER_SLAVE = 50;
 const ANSWER_MS_MAX = 5_000;
 
 /**
- * Polls the status, and fetches it at once when an element of `news` changes. Undefined at first, and while the server
- * does not answer, since old figures would pass for current ones.
+ * Polls the status, and refetches it at once when an element of `news` changes. Returns undefined at first, and while
+ * the server does not answer, so that stale figures are not mistaken for current ones.
  */
 export function useStatus(news: readonly unknown[]): Status | undefined {
   const [status, set] = useState<Status>();

@@ -1,12 +1,12 @@
 /**
- * Paints what is being copied, as dots that run along the inside of the ring from one slave to another. Each direction
- * has a lane of its own, and the middle stays free for words.
+ * Paints partition copies in progress, as dots that run along the inside of the ring from one slave to another. Each
+ * direction has its own lane, and the centre stays free for text.
  */
 import { type Stream, TURN } from '../layout.ts';
 import { bandsOf, type Drawing, innerRadius, tintOf } from './drawing.ts';
 import type { Pen } from './pen.ts';
 
-/** More streams than this would hide each other. Then only those of the chosen slave are shown. */
+/** With more streams than this, only the highlighted slave's streams are shown, because they would overlap. */
 const STREAMS_MAX = 12;
 const POINTS = 32;
 
@@ -48,7 +48,7 @@ function pathOf(
   const start = angleOf(from);
   const end = angleOf(to);
   if (start === undefined || end === undefined) return [];
-  // The shorter way round.
+  // The signed angle from `start` to `end`, taking the shorter way around the ring.
   const way = ((end - start + 1.5 * TURN) % TURN) - TURN / 2;
   const lane = way > 0 ? 0.07 : 0.12;
   return Array.from({ length: POINTS + 1 }, (_, index) => {

@@ -29,9 +29,9 @@ function withStorage<Value>(use: (storage: Storage) => Value): Value | undefined
   }
 }
 
-/** Call this before anything is shown. */
+/** Applies the saved colour scheme and the reduced-motion preference. Must be called before the first render. */
 export function prepare(): void {
-  // Preact asks for a frame after each change. Where nothing moves, none is needed.
+  // Preact requests an animation frame after each change. With reduced motion, a plain timer is enough.
   if (isStill()) options.requestAnimationFrame = (then) => void setTimeout(then);
   const kept = withStorage((storage) => storage.getItem(KEY));
   if (kept === 'light' || kept === 'dark') root.style.colorScheme = kept;
@@ -57,7 +57,7 @@ function themeNow(): Theme {
   return theme;
 }
 
-/** The present theme, and what to call when it has changed. */
+/** The current theme, and a function to call after the colour scheme has changed. */
 export function useTheme(): readonly [theme: Theme, changed: () => void] {
   const [changes, turn] = useState(0);
   return [useMemo(themeNow, [changes]), () => turn((before) => before + 1)];

@@ -1,9 +1,9 @@
 /**
- * A link that holds a whole run of the laboratory.
+ * Encodes a whole simulation run of the laboratory in a URL, and decodes it.
  *
  *     lab#seed=7&replication=chain&slaves=5&do=crash.2@5000,write.0@5400&at=5600
  *
- * `faults` turns on the seed's random faults, and `find` searches for the moment at which the run breaks.
+ * `faults` turns on the seed's random faults, and `find` jumps to the first failure of a correctness check.
  */
 import type { Deed, Setup } from './messages.ts';
 

@@ -1,11 +1,11 @@
 /**
- * What the page of the laboratory and its simulated cluster say to each other.
+ * The messages between the laboratory's page and the web worker that simulates the cluster.
  *
  *     page ── open, do, run ──► worker
  *          ◄──── Told ─────────
  *
- * The same setup with the same deeds always gives the same run. So going back and doing something else means running
- * again from the start. All times are in simulated milliseconds since then.
+ * The simulation is deterministic: the same setup and user actions (deeds) always give the same run. To change the
+ * past, it is run again from the start. All times are simulated milliseconds since the start.
  */
 import type { Moment } from '../../status/picture.ts';
 
@@ -20,7 +20,7 @@ export interface Setup {
   readonly slaves?: number | undefined;
   readonly copies?: number | undefined;
   readonly partitions?: number | undefined;
-  /** Only faults of these kinds, separated by commas. */
+  /** A comma-separated list that restricts the kinds of faults that the seed generates. */
   readonly kinds?: string | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface Deed {
   readonly at: number;
   /** A kind of fault; `start`, which restarts a killed slave; or `write` or `read`, which runs a traced command. */
   readonly kind: string;
-  /** The number of a slave. For `write` and `read`, 0 is the owner of the key. */
+  /** The number of the target slave. For `write` and `read`, 0 means the key's owner. */
   readonly slave: number;
 }
 
@@ -38,25 +38,25 @@ export type Question =
   | { readonly kind: 'do'; readonly deed: Deed }
   /** Runs until `to`, or until the traced command is answered. The worker may stop earlier, to remain responsive. */
   | { readonly kind: 'run'; readonly to: number; readonly untilAnswered?: boolean }
-  /** Runs a seed from beginning to end, and returns only its `story`. */
+  /** Runs a seed from beginning to end, and returns only its textual log (`story`). */
   | { readonly kind: 'story'; readonly seed: number };
 
 export interface Told {
   /** The time that the simulation has reached. */
   readonly at: number;
-  /** What the coordination server knows, as the dashboard is told. */
+  /** The coordination server's view of the cluster, as the same updates that a real dashboard receives. */
   readonly moments: readonly Moment[];
   /**
    * The real state of each server by name, whether the cluster has noticed it or not: `up`, `down`, `paused` or `cut
    * off`.
    */
   readonly truth: Readonly<Record<string, string>>;
-  /** What was done to the cluster since the last answer, by the user or by the seed. */
+  /** The faults that the user or the seed has injected since the worker's previous reply. */
   readonly faults: readonly Fault[];
   readonly trail?: Trail | undefined;
   /** Set if an invariant was violated, or clients saw an impossible result. The run ends there. */
   readonly broken?: { readonly at: number; readonly why: string } | undefined;
-  /** The whole run of this seed is over. */
+  /** Whether the simulation run has ended. */
   readonly isOver: boolean;
   readonly story?: readonly string[];
 }
@@ -72,11 +72,11 @@ export interface Trail {
   readonly replication: string;
   readonly partition: number;
   readonly began: number;
-  /** The client, the slave that was asked, and the others that hold the partition. */
+  /** The participants: the client, the slave that received the command, and the partition's other replicas. */
   readonly lanes: readonly string[];
   readonly steps: readonly Step[];
   readonly disks: readonly { readonly at: number; readonly slave: string }[];
-  /** Undefined until the command is answered. */
+  /** The command's reply, or undefined until it has arrived. */
   readonly answer: { readonly at: number; readonly text: string } | undefined;
 }
 

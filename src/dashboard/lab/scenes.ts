@@ -3,7 +3,7 @@ import type { Setup } from './messages.ts';
 
 export interface Step {
   readonly text: string;
-  /** Begins with a new cluster. */
+  /** If set, the step starts a new simulated cluster with this setup. */
   readonly setup?: Setup;
   /** The step's actions. For `write` and `read` without a slave, the owner of the key is asked. */
   readonly acts?: readonly { readonly kind: string; readonly slave?: number }[];

@@ -1,4 +1,4 @@
-/** The dashboard: the overview of the cluster, and the pages beside it. */
+/** The dashboard's root component, which shows the cluster overview or one of the other pages. */
 import { useEffect, useState } from 'preact/hooks';
 
 import { isOneRedis } from '../../status/diagnosis/machines.ts';
@@ -64,7 +64,7 @@ interface ToolsProps extends Pick<RingProps, 'scene' | 'theme'> {
   readonly present: Present;
 }
 
-/** The pages that show only the present. */
+/** The pages that always show live data, even during a replay. */
 function Tools({ page, scene, theme, present }: ToolsProps) {
   const { status, lastStatus, diagnosis } = present;
   const [database, select] = useState(0);

@@ -4,7 +4,7 @@ import type { Sample } from '../film.ts';
 import { timeOfDay } from '../io/clock.ts';
 import { grouped } from '../words.ts';
 
-/** Charts reach at least this high, so that a quiet cluster does not look like a troubled one. */
+/** The minimum ranges of the y axes, so that small fluctuations in an idle cluster do not look like spikes. */
 const LEAST = { commands: 10, latencyMs: 2 };
 
 export interface ChartsProps {
@@ -77,12 +77,12 @@ interface ChartProps extends ChartsProps {
   readonly children: preact.ComponentChildren;
 }
 
-/** A sample in the plot. It holds until the next one. */
+/** One horizontal segment of the step chart, from a sample to the next sample. */
 interface Step {
   readonly from: number;
   readonly to: number;
   readonly y: string;
-  /** There is no value just before this step, so no line leads to it. */
+  /** Whether the segment starts a new line, because the previous sample is missing or has no value. */
   readonly isFirst: boolean;
 }
 

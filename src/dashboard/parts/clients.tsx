@@ -1,4 +1,4 @@
-/** The connections of all servers, as CLIENT LIST has them. */
+/** The page that lists the client connections of all servers, from CLIENT LIST. */
 import { useState } from 'preact/hooks';
 
 import { bytesText, durationText } from '../../common/text/amounts.ts';
@@ -37,7 +37,7 @@ const cellsOf = (client: Fields): readonly string[] =>
     return value === '' ? '–' : textOf(value);
   });
 
-/** With `isOneList`, each server lists the clients of all servers, as in a cluster that acts as one Redis. */
+/** `isOneList` means that the cluster acts as a single Redis, so any one server's reply lists all clients. */
 export function Clients({ isOneList }: { readonly isOneList: boolean }) {
   const [order, setOrder] = useState<string>('age');
   const [filter, setFilter] = useState('');

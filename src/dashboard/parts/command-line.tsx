@@ -1,4 +1,7 @@
-/** A command line as in redis-cli, at a server of the user's choice. Its history is not stored: a line may hold a password. */
+/**
+ * A command line like redis-cli, connected to a server of the user's choice. The history is not saved, because a line
+ * may contain a password.
+ */
 import { useEffect, useRef, useState } from 'preact/hooks';
 
 import type { ConsoleServer } from '../../common/message/console.ts';
@@ -87,7 +90,10 @@ export function CommandLine({ scene, isShown, database, onSelect, children }: Co
   );
 }
 
-/** The default server: a gateway, or the master with `piazza-server`, where every machine takes every command. */
+/**
+ * The default server: a gateway (proxy) if there is one, otherwise the master. With `piazza-server` there is no
+ * separate gateway, since every server accepts every command.
+ */
 const usualOf = (servers: readonly ConsoleServer[], { rows }: Scene): ConsoleServer | undefined =>
   servers.find(({ slave }) => slave === undefined) ??
   servers.find(({ slave }) => slave === rows[0]?.members[0]) ??
@@ -119,7 +125,7 @@ const STEPS: Readonly<Record<string, number>> = { ArrowUp: 1, ArrowDown: -1 };
 
 function Terminal({ lines, prompt, onEnter }: TerminalProps) {
   const [typed, type] = useState('');
-  /** How far the arrow keys have gone back. */
+  /** How many lines back in the history the user has moved with the arrow keys. */
   const [back, setBack] = useState(0);
   const input = useRef<HTMLInputElement>(null);
   useEffect(() => input.current?.focus(), []);

@@ -1,4 +1,4 @@
-/** What happened and why: a card for each death of the last minutes with all that followed, and the log of events. */
+/** The incident cards, each of which shows a recent slave failure and the recovery from it, and the event log. */
 import type { ClusterEvent, Shares } from '../../common/message/admin.ts';
 import { counted } from '../../common/text/amounts.ts';
 import type { Wording } from '../../status/text/machine-words.ts';
@@ -11,13 +11,13 @@ import { joined, named, type Phrase, phrase, ringText } from '../../common/text/
 interface EventsProps {
   /** Newest first. */
   readonly events: readonly ClusterEvent[];
-  /** How a time is written. */
+  /** Formats a timestamp. */
   readonly clock?: (at: number) => string;
 }
 
 export interface IncidentsProps extends EventsProps {
   readonly scene: Scene;
-  /** When the film begins: what was before cannot be replayed. */
+  /** The start time of the recording. Earlier incidents cannot be replayed. */
   readonly start: number;
   /** Shows the cluster from this time on. */
   readonly onReplay: (from: number) => void;
@@ -27,10 +27,10 @@ export interface IncidentsProps extends EventsProps {
 const CARDS = 2;
 const LINES = 60;
 
-/** A replay begins a little before the death. */
+/** A replay starts this long before the slave's failure. */
 const LEAD_MS = 1_000;
 
-/** Renders nothing if no slave has died since the film began. */
+/** The cards for the latest incidents. Renders nothing if no slave has died since the recording began. */
 export function Incidents({
   events,
   scene,

@@ -9,7 +9,7 @@ interface BannerProps {
   readonly hasWarnings: boolean;
 }
 
-/** The most urgent problem; nothing if there is none. */
+/** A banner with the most urgent problem. Renders nothing if there are no problems. */
 export function Banner({ diagnosis: { headline, findings }, hasWarnings }: BannerProps) {
   const [first, ...others] = findings.filter(isProblem);
   if (first === undefined) return undefined;

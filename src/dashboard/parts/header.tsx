@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { choose, schemeNow } from '../io/theme.ts';
 
 export interface HeaderProps {
-  /** The page that is shown; undefined if there are no others. */
+  /** The current page, or undefined to hide the navigation. */
   readonly page: Page | undefined;
   readonly onScheme: () => void;
   readonly children?: preact.ComponentChildren;

@@ -1,5 +1,5 @@
 /**
- * The heartbeats of one slave as bars, one for each window, as high as the number of heartbeats that arrived in it.
+ * A bar chart of one slave's heartbeats. Each bar shows how many arrived in one time window of the failure detector.
  *
  * This shows the failure detector's rule: a window without a heartbeat, in red, means that the slave is dead. All bars
  * of a colour are one SVG path, because there may be hundreds of slaves.
@@ -17,7 +17,7 @@ const NONE = 1.5;
 export interface HeartbeatsProps {
   readonly slave: string;
   readonly windows: ReturnType<Film['windowsUntil']>;
-  /** How many heartbeats a window has room for. */
+  /** The expected number of heartbeats per window, which gives a bar its full height. */
   readonly usual: number;
 }
 

@@ -1,4 +1,4 @@
-/** The table of machines: a row for each process, with its roles and what it uses. */
+/** The Machines page: a table with a row for each server process, showing its roles and resource usage. */
 import type { Finding } from '../../status/diagnosis/finding.ts';
 import { hasCounted, isLed, isOneRedis, roleOf } from '../../status/diagnosis/machines.ts';
 import type { SlaveStatus, Status } from '../../common/message/admin.ts';

@@ -1,4 +1,7 @@
-/** The state of the cluster in the middle of the ring: one word, what it means for clients, and how far healing has got. */
+/**
+ * The summary in the centre of the ring diagram: the cluster's state in one word, its effect on clients, and the
+ * progress of recovery.
+ */
 import type { Headline } from '../../status/diagnosis/headline.ts';
 import { countsOf, type Scene } from '../scene.ts';
 import {
@@ -15,7 +18,10 @@ import {
 interface MiddleProps {
   readonly scene: Scene;
   readonly leftMs: number | undefined;
-  /** The current diagnosis. Replays and the laboratory have none, and use only the scene. */
+  /**
+   * The headline of the live diagnosis. It is absent in replays and simulations, where the text is derived from
+   * `scene`.
+   */
   readonly headline?: Headline | undefined;
 }
 

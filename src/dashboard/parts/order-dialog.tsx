@@ -1,4 +1,4 @@
-/** Asks before a slave is drained or forgotten, and says what will happen. */
+/** The confirmation dialog for draining or forgetting a slave. It explains the consequences. */
 import { useEffect, useRef, useState } from 'preact/hooks';
 
 import { counted } from '../../common/text/amounts.ts';

@@ -1,4 +1,7 @@
-/** The overview: the ring or the master with its replicas, what has happened, and the last minutes. */
+/**
+ * The overview page: the ring diagram (or, with one partition, the master and its replicas), recent events, and charts
+ * of the last minutes.
+ */
 import { useState } from 'preact/hooks';
 
 import { isLed, isOneRedis } from '../../status/diagnosis/machines.ts';
@@ -68,8 +71,8 @@ export function Overview({ scene, film, theme, playing, found, present }: Overvi
 }
 
 /**
- * The status and headline for the time shown. The past has no status, only the film. `isKnown` says whether a leader
- * has seen the scene.
+ * The status and headline for the time shown. A replay has no status, because the status is not recorded. `isKnown` is
+ * false if no leading coordination server was reporting at that time, so that the picture may be stale.
  */
 function shownAt({ isLive, at }: Playing, { status, diagnosis }: Present, film: Film) {
   if (isLive) return { status, headline: diagnosis.headline, isKnown: status !== undefined && isLed(status) };
@@ -100,7 +103,7 @@ const NoSlaves = ({ peerPort = 17_000 }: { readonly peerPort: number | undefined
 
 const PACE_MS = 4_000;
 
-/** How long healing will take if it goes on as in the last seconds. */
+/** Estimates the remaining recovery time from the rate of progress over the last `PACE_MS`. */
 function leftMsOf(film: Film, scene: Scene, at: number): number | undefined {
   if (scene.head.state !== 'healing') return undefined;
   const before = film.sceneAt(at - PACE_MS);

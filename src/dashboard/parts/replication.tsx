@@ -1,4 +1,6 @@
-/** A cluster with one partition, in place of the ring: its state, its master, and the replicas that it sends writes to. */
+/**
+ * Replaces the ring diagram in a cluster with one partition. It shows the cluster's state, the master and the replicas.
+ */
 import { hasCounted } from '../../status/diagnosis/machines.ts';
 import type { Status } from '../../common/message/admin.ts';
 import type { PictureSlave, Row } from '../../status/picture.ts';
@@ -12,9 +14,9 @@ import { Middle } from './middle.tsx';
 import type { RingProps } from './ring.tsx';
 
 interface ReplicationProps extends Omit<RingProps, 'found'> {
-  /** Undefined while the past is shown. */
+  /** The cluster's current status. Undefined during a replay. */
   readonly status: Status | undefined;
-  /** Whether the scene is what a leader sees. */
+  /** Whether a leading coordination server is reporting. If not, `scene` may be stale. */
   readonly isKnown: boolean;
 }
 

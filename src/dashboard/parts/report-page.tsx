@@ -1,4 +1,4 @@
-/** The frame of a page that shows what servers have answered. */
+/** The shared layout of the pages that send a command to all servers and show the replies. */
 import type { Answers } from '../io/servers.ts';
 import { amount } from '../words.ts';
 import { Headings, Refusal } from './widgets.tsx';
@@ -7,7 +7,7 @@ type Children = preact.ComponentChildren;
 
 interface ReportPageProps {
   readonly title: string;
-  /** What was found. It is shown once a server has answered. */
+  /** A summary of the results, such as "12 connections". It is shown once a server has answered. */
   readonly found: string;
   readonly answers: Answers;
   readonly tools?: Children;

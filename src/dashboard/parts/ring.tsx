@@ -1,5 +1,5 @@
 /**
- * The ring with its names, the state of the cluster in the middle, and the legend below.
+ * The ring diagram, with the slaves' names around it, the cluster's state in the centre, and a legend below.
  *
  * The canvas is painted by `io/painter.ts`. The names are buttons, so that they can be reached with the keyboard.
  */
@@ -24,15 +24,15 @@ export interface RingProps {
   readonly headline?: Headline | undefined;
   readonly chosen: string | undefined;
   readonly onChoose: (slave: string | undefined) => void;
-  /** Shows more about a slave. */
+  /** Opens the details of a slave. */
   readonly onOpen?: (slave: string) => void;
   /** The key that was looked up, and its partition. */
   readonly found?: { readonly name: string; readonly partition: number } | undefined;
 }
 
-/** With more slaves than this, their names are small and have no numbers. */
+/** With more slaves than this, their labels are small and omit the partition count. */
 const NUMBERED_MAX = 14;
-/** With more than this, only slaves in trouble have their names on the ring. */
+/** With more slaves than this, only unhealthy slaves and the highlighted slave are labelled. */
 const NAMED_MAX = 40;
 
 export function Ring({ scene, theme, leftMs, headline, chosen, onChoose, onOpen, found }: RingProps) {
@@ -41,7 +41,7 @@ export function Ring({ scene, theme, leftMs, headline, chosen, onChoose, onOpen,
   const layout = useMemo(() => layoutOf(scene), [scene]);
   const [pointed, point] = useState<number>();
   const framed = pointed ?? found?.partition;
-  // A dead slave has nothing that could stand out.
+  // A dead slave is not highlighted, because it has no live partitions to emphasize.
   const isDead = scene.slaves.some(({ id, state }) => id === chosen && state === 'dead');
   const canvas = usePainting({ scene, theme, layout, size, chosen: isDead ? undefined : chosen, framed });
   const partitionAt = ({ offsetX, offsetY }: MouseEvent): number | undefined =>
@@ -157,7 +157,7 @@ interface Painted {
   readonly framed: number | undefined;
 }
 
-/** Paints after each change, and goes on for as long as something moves. */
+/** Repaints the canvas after each change, and on every frame while an animation is running. */
 function usePainting(painted: Painted): { readonly current: HTMLCanvasElement | null } {
   const canvas = useRef<HTMLCanvasElement>(null);
   const painter = useMemo(() => new Painter(), []);

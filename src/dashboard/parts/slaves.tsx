@@ -1,7 +1,8 @@
 /**
- * The list of slaves: their two tables, their heartbeats, and what can be done with them.
+ * The list of slaves. For each it shows the numbers of owned and replicated partitions, the recent heartbeats, and a
+ * button to drain or forget the slave.
  *
- * It says in words everything that the ring draws.
+ * The list is also the text alternative to the ring diagram.
  */
 import { useMemo, useState } from 'preact/hooks';
 
@@ -25,15 +26,15 @@ export interface SlavesProps {
   /** The slave whose details are shown. */
   readonly opened: string | undefined;
   readonly onOpen: (slave: string) => void;
-  /** Whether the present is shown. Slaves cannot be drained or forgotten during a replay. */
+  /** Whether live data is shown. Slaves cannot be drained or forgotten during a replay. */
   readonly isLive: boolean;
-  /** Whether the scene is what a leader sees. */
+  /** Whether a leading coordination server is reporting. If not, `scene` may be stale. */
   readonly isKnown: boolean;
   /** Whether the cluster acts as one Redis. Slaves are then listed as machines, by address. */
   readonly areMachines: boolean;
 }
 
-/** In a longer list each slave has one line, and those in trouble come first. */
+/** With more slaves than this, each gets only one line, and unhealthy slaves are listed first. */
 const TALL_MAX = 6;
 
 export function Slaves(props: SlavesProps) {

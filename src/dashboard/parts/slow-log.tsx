@@ -26,8 +26,8 @@ const textOf = ({ words, client, server }: Entry): string =>
   [briefOf(words), ...client.map(shown), server].join(' ').toLowerCase();
 
 /**
- * With `isOneList`, each server has the entries of all servers, as in a cluster that acts as one Redis. Otherwise it
- * has only those of its own clients.
+ * `isOneList` means that the cluster acts as a single Redis, so any one server's reply has all entries. Otherwise each
+ * server returns only the commands of its own clients.
  */
 export function SlowLog({ isOneList }: { readonly isOneList: boolean }) {
   const [order, setOrder] = useState('newest');

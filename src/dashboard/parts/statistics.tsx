@@ -1,4 +1,4 @@
-/** Charts of the cluster's last minutes, and what its servers have counted of commands and errors. */
+/** The Statistics page: charts of the last minutes, and the servers' command and error counters. */
 import type { Answer } from '../../common/message/console.ts';
 import type { Trend } from '../../status/picture.ts';
 import { FILM_MS } from '../film.ts';
@@ -10,7 +10,7 @@ import { grouped } from '../words.ts';
 import { Chart } from './charts.tsx';
 import { ReportPage, Table } from './report-page.tsx';
 
-/** `least` is the lowest top of the chart's y-axis. */
+/** The charts. The y axis of each reaches at least `least`. */
 const CHARTS: readonly (readonly [label: string, figure: keyof Trend, least: number])[] = [
   ['Errors per second', 'errors', 2],
   ['p99 of writes in ms, at most', 'writeP99Ms', 10],
@@ -21,14 +21,14 @@ const CHARTS: readonly (readonly [label: string, figure: keyof Trend, least: num
 /** The minimum time span of the charts, while the recording is still short. */
 const SPAN_MS_MIN = 120_000;
 
-/** With `isOneList`, each server has the counts of all servers, as in a cluster that acts as one Redis. */
+/** `isOneList` means that the cluster acts as a single Redis, so any one server's reply has the cluster's totals. */
 export function Statistics({ live, isOneList }: { readonly live: Live; readonly isOneList: boolean }) {
   const answers = useAnswers(['INFO', 'commandstats', 'errorstats']);
   const infosOf = (isSlave: boolean): readonly Answer[] =>
     answers.answers.flatMap(({ server, answer }) =>
       (server.slave !== undefined) === isSlave ? [answer] : [],
     );
-  // Gateways and slaves are shown apart, because both count a forwarded command.
+  // Gateways and slaves are shown separately, because both count a forwarded command.
   const gateways = infosOf(false);
   const slaves = infosOf(true).slice(0, isOneList ? 1 : Infinity);
   return (

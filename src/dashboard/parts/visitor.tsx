@@ -5,11 +5,11 @@ import { fetchJson, POST } from '../io/commands.ts';
 import { shown } from '../keys.ts';
 import { Refusal } from './widgets.tsx';
 
-/** `isReached`: whether the server answers. It is asked again when that changes. */
+/** `isReached` says whether the server is reachable. The login is fetched again whenever that changes. */
 export function VisitorNote({ isReached }: { readonly isReached: boolean }) {
   const { value: visitor } = useAsked(() => fetchJson<Visitor>('visitor', POST), [isReached]);
   const { start, error } = useAction();
-  // The banner says why the server does not answer.
+  // No error is shown here, because the page's banner already says why the server does not answer.
   if (visitor === undefined) return undefined;
   return (
     <p class="visitor">
@@ -23,7 +23,10 @@ export function VisitorNote({ isReached }: { readonly isReached: boolean }) {
   );
 }
 
-/** A browser forgets Basic credentials only when it is given others, and only an XMLHttpRequest can do that. */
+/**
+ * Logs out by sending dummy credentials. A browser forgets HTTP Basic credentials only when they are replaced, which
+ * only an XMLHttpRequest can do.
+ */
 async function logOut(): Promise<void> {
   const request = new XMLHttpRequest();
   request.open('POST', 'logout', true, LOGGED_OUT, 'none');

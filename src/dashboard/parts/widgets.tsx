@@ -1,4 +1,4 @@
-/** Small parts that several pages have. */
+/** Small components that several pages share. */
 import { useEffect, useRef } from 'preact/hooks';
 
 import type { Status } from '../../common/message/admin.ts';

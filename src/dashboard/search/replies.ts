@@ -1,4 +1,4 @@
-/** The replies of FT.SEARCH and FT.INFO, as texts for people. */
+/** Parses the replies of FT.SEARCH and FT.INFO for display. */
 import type { Answer } from '../../common/message/console.ts';
 import { inGroupsOf, isCut, listOf, readableOf, scalarOf, shownText, wordOf } from '../answers.ts';
 
@@ -26,7 +26,7 @@ export function resultsIn(answer: Answer): Results {
   return { total: Number(wordOf(total)), hits };
 }
 
-/** The fields in a reply of FT.INFO, as a query names them, each with its type. */
+/** The index's fields from an FT.INFO reply, each formatted as `@name TYPE`. */
 export const schemaIn = (info: Answer): readonly string[] =>
   listOf(memberOf(info, 'attributes')).map(
     (field) => `@${nameOf(memberOf(field, 'attribute'))} ${wordOf(memberOf(field, 'type'))}`,
@@ -38,8 +38,8 @@ const memberOf = (pairs: Answer, name: string): Answer | undefined =>
 const nameOf = (answer: Answer | undefined): string => shownText(scalarOf(answer) ?? '');
 
 /**
- * A binary value, such as a vector, is shown only by its size. Its bytes would say nothing, and hide the following
- * fields.
+ * Formats one field of a result. A binary value, such as a vector, is shown only by its size, because its bytes are
+ * unreadable and would push the following fields out of view.
  */
 function fieldText([name, answer]: readonly Answer[]): string {
   const value = scalarOf(answer) ?? '';

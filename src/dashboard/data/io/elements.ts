@@ -9,7 +9,7 @@ import { askFitting, type Located, PER_SCAN } from './keyspace.ts';
 
 /** Cells are truncated to this length, which is more than a table row shows. */
 export const CELL_BYTES = 512;
-/** The most scan commands for one page of a search. After that, it shows what it has found so far. */
+/** The maximum number of scan commands for one page of a search. The page then shows the matches found so far. */
 const SCANS_MAX = 20;
 
 export interface ReadRow extends Row {
@@ -28,7 +28,7 @@ export async function readPage(database: number, reader: Reader, start: string):
   ) {
     const from: string = next;
     const commandFor = (count: number): Command => reader.command(from, count);
-    // The first command of a search asks for a page only, because its pattern may match everything.
+    // The first scan of a search asks for only one page of rows, because the pattern may match everything.
     const wanted = isSparse && scans < SCANS_MAX ? PER_SCAN : PAGE_ROWS;
     const { answer, count } = await askFitting(commandFor, wanted, { database, cutAt: CELL_BYTES });
     const page = reader.page(answer, from, count);
@@ -73,7 +73,7 @@ export async function withExpiries<One extends Row>(
   });
 }
 
-/** Rejects with what to tell the user if nothing was written. */
+/** Applies an edit. If nothing was written, rejects with a message for the user. */
 export async function apply({ database, key }: Located, edit: Edit): Promise<void> {
   if (edit.checks.length === 0 && edit.writes.length === 1) return applyInSteps(database, edit);
   const [answer] = await run([scriptOf(key, edit)], { database });

@@ -4,7 +4,7 @@ import { errorIn, isPartial, listOf, textsOf, startOf, wordOf } from '../../answ
 import { type Options, run, runOne } from '../../io/commands.ts';
 import { KINDS } from '../kinds.ts';
 
-/** How many keys are looked at before the list is shown as incomplete. */
+/** The number of keys that are scanned before the list is shown as incomplete. */
 const LOOKED_AT = 20_000;
 export const PER_SCAN = 1_000;
 
@@ -15,7 +15,7 @@ export interface Counted {
   readonly count: number;
 }
 
-/** Asks for `count` items, and for fewer as long as the answer is too large to come whole. */
+/** Requests `count` items, and retries with fewer while the reply is truncated or refused as too large. */
 export async function askFitting(
   commandFor: (count: number) => Command,
   count: number,
@@ -41,7 +41,7 @@ export async function findKeys(database: number, pattern: string, from = '0'): P
   for (let looked = 0; looked < LOOKED_AT; looked += PER_SCAN) {
     const scan = (count: number): Command => ['SCAN', cursor, 'MATCH', pattern, 'COUNT', `${count}`];
     const [next, some] = listOf((await askFitting(scan, PER_SCAN, { database })).answer);
-    // No key is long enough to be cut.
+    // Keys are never long enough to be truncated, so `startOf` returns the whole key.
     for (const key of textsOf(some)) keys.add(startOf(key));
     cursor = wordOf(next);
     if (cursor === '0') return { keys: [...keys], cursor: undefined };
@@ -52,7 +52,7 @@ export async function findKeys(database: number, pattern: string, from = '0'): P
 export interface Facts {
   /** The reply to TYPE. */
   readonly type: string;
-  /** Elements, or the bytes of a string or a document. */
+  /** The number of elements, or the size in bytes of a string or JSON document. */
   readonly size: number;
   readonly ttlMs: number;
 }
@@ -63,7 +63,7 @@ export const DOCUMENT = 'ReJSON-RL';
 const sizeCommand = (type: string, key: string): Command =>
   type === DOCUMENT ? ['JSON.DEBUG', 'MEMORY', key] : [KINDS.get(type)?.count ?? 'STRLEN', key];
 
-/** For each key its facts, the error that says why they are unknown, or undefined if it is gone. */
+/** The type, size and TTL of each key; or an error message; or undefined if the key no longer exists. */
 export async function factsOf(
   database: number,
   keys: readonly string[],
@@ -86,7 +86,7 @@ export async function factsOf(
   });
 }
 
-/** What PTTL says of a key that is not there. */
+/** The reply of PTTL for a missing key. */
 const GONE = -2;
 
 /** The most command bytes per request. JSON may need six characters for a byte, and a request has at most 8 MiB. */
@@ -105,7 +105,7 @@ export async function runAll(commands: readonly Command[], options: Options): Pr
   ];
 }
 
-/** A key, and where it is. */
+/** A key and its database. */
 export interface Located {
   readonly database: number;
   readonly key: string;

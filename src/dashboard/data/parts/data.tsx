@@ -1,4 +1,4 @@
-/** The data browser: the keys of a database, and beside them one key with its value. */
+/** The data browser: a list of a database's keys, and a panel with the selected key's value. */
 import { useState } from 'preact/hooks';
 
 import type { Theme } from '../../hues.ts';

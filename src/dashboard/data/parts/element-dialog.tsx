@@ -15,9 +15,9 @@ import { BLANK, Delete, Fields, PairButtons } from './fields.tsx';
 interface ElementDialogProps {
   readonly located: Located;
   readonly kind: Editing;
-  /** Undefined for a new element. */
+  /** The element to edit, or undefined when adding a new element. */
   readonly chosen: Chosen | undefined;
-  /** Also called after a refused edit, which may mean that the page is out of date. */
+  /** Called after every edit, even a refused one, because a refusal may mean that the page is out of date. */
   readonly onChanged: () => void;
   readonly onClose: () => void;
 }

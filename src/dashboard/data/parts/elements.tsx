@@ -1,4 +1,4 @@
-/** The elements of a collection as a table, a page at a time. A row opens to be changed or deleted. */
+/** A paged table of a collection's elements. Clicking a row opens a dialog to edit or delete the element. */
 import { useState } from 'preact/hooks';
 
 import { bytesText } from '../../../common/text/amounts.ts';
@@ -131,7 +131,7 @@ const Cell = ({ text }: { readonly text: Text }) => (
   </>
 );
 
-/** The most pairs that are rendered, which is more than a row has room for. */
+/** The maximum number of field-value pairs rendered per row. More would not be visible anyway. */
 const PAIRS_SHOWN = 12;
 
 const Pairs = ({ cells }: Pick<ReadRow, 'cells'>) => (

@@ -11,7 +11,7 @@ import type { Draft } from '../value-draft.ts';
 /** The props of the components that show the value of a key. */
 export interface ValueProps {
   readonly located: Located;
-  /** A new object after each reload, so that effects can depend on it. */
+  /** The key's type, size and TTL. Each reload creates a new object, which reruns the effects that depend on it. */
   readonly facts: Facts;
   readonly onChanged: () => void;
 }
@@ -23,7 +23,7 @@ interface FieldProps {
   readonly draft: Draft;
   /** The value that the server has. */
   readonly stored?: Text | undefined;
-  /** Undefined if the field is read-only. */
+  /** Called on each edit. Without it, the field is read-only. */
   readonly onChange: ((draft: Draft) => void) | undefined;
 }
 
@@ -32,7 +32,10 @@ const FORMS = { text: '', json: 'JSON', escaped: 'binary: \\x00 stands for one b
 const LINES_MAX = 16;
 const LINE_LENGTH = 70;
 
-/** Uses a `textarea`, because an `input` would drop the line breaks of a name. */
+/**
+ * A labelled text field. It is always a `textarea`, because an `input` would drop line breaks, which even key names may
+ * contain.
+ */
 export function Field({ name, draft, stored, onChange }: FieldProps) {
   const lines = draft.text.split('\n', LINES_MAX).length + Math.floor(draft.text.length / LINE_LENGTH);
   return (

@@ -12,7 +12,7 @@ import { type Info, infosOf } from '../stream.ts';
 
 interface GroupsProps {
   readonly located: Located;
-  /** A new object after each reload, so that effects can depend on it. */
+  /** The key's type, size and TTL. Each reload creates a new object, which reruns the effects that depend on it. */
   readonly facts: Facts;
 }
 

@@ -1,4 +1,4 @@
-/** The keys of a database by prefix or pattern, in folders. */
+/** Lists the keys of a database that match a prefix or pattern. Keys with a common `prefix:` are shown as a folder. */
 import { useEffect, useMemo, useState } from 'preact/hooks';
 
 import { bytesText } from '../../../common/text/amounts.ts';
@@ -36,11 +36,14 @@ interface KeyListProps {
   readonly children: preact.ComponentChildren;
 }
 
-/** The name of a folder may be binary, or look like a pattern, so it is kept beside what the field shows. */
+/**
+ * The state of the search field. `pattern` and `prefix` cannot always be derived from `typed`, because a folder's name
+ * may be binary, or contain glob characters.
+ */
 interface Search {
   readonly typed: string;
   readonly pattern: string;
-  /** Undefined if a pattern was typed. */
+  /** The literal key prefix, or undefined if the user typed a glob pattern. */
   readonly prefix: string | undefined;
 }
 
@@ -135,7 +138,7 @@ function useKeys(
   return { ...known, more: () => goOn(known.found) };
 }
 
-/** The folders that lead to the present one. */
+/** Breadcrumbs for the current folder. */
 function Path({ prefix, onOpen }: { readonly prefix: string; readonly onOpen: (prefix: string) => void }) {
   const parts = [...prefix.matchAll(/[^:]*:/g)];
   if (parts.length === 0) return undefined;
@@ -153,7 +156,7 @@ function Path({ prefix, onOpen }: { readonly prefix: string; readonly onOpen: (p
 
 interface KeysProps extends KeyListProps {
   readonly level: Level;
-  /** Whether all keys were looked at. */
+  /** Whether the scan has covered all keys of the database. */
   readonly isWhole: boolean;
   readonly onFolder: (prefix: string) => void;
 }

@@ -1,4 +1,4 @@
-/** One key: its type, its size, where it is, its time to live, and its value. */
+/** The panel for one key: its type, size, partition, time to live and value. */
 import { useState } from 'preact/hooks';
 
 import { bytesText } from '../../../common/text/amounts.ts';

@@ -5,7 +5,7 @@ import { Form } from '../../parts/widgets.tsx';
 import { grouped } from '../../words.ts';
 import { type Page, PAGE_ROWS, type Reader } from '../kind.ts';
 
-/** `trail`: the positions of the pages that the user has gone to since the first one. */
+/** The current search and page. `trail` is the paging history: the start position of each page after the first. */
 export interface PagePosition {
   readonly search: string;
   readonly trail: readonly string[];

@@ -1,4 +1,4 @@
-/** The value of a string, to be read and changed. */
+/** The editor for the value of a string key. */
 import { useMemo, useState } from 'preact/hooks';
 
 import { isCut, scalarOf, startOf, type Text, wordOf } from '../../answers.ts';

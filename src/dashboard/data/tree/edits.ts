@@ -14,7 +14,7 @@ const JSON_VALUE = 'Value as JSON';
 /** The nouns for the children of an object or an array. */
 export const unitsIn = ({ type }: Value): Editing['units'] => (type === 'array' ? ELEMENTS : MEMBERS);
 
-/** The edits that change or remove an opened value. `match` is what JSON.GET answered when it was opened. */
+/** The edits that change or remove a value. `match` is the reply of JSON.GET from when the user opened the value. */
 export function changing(value: Value, match: Text): Editing {
   const { path, step } = value;
   const ifUnchanged = (key: string, write: Command): Edit =>

@@ -1,4 +1,4 @@
-/** The text of a JSON value for people. It is never parsed, so the order of members and every digit stay as they are. */
+/** Formats JSON text for display. The text is never parsed, so member order and all digits are preserved. */
 import { isCut, quotedText, shownText, type Text } from '../../answers.ts';
 import type { Place } from './value.ts';
 
@@ -14,7 +14,7 @@ export const textIn = (match: Text): Text =>
 /** A string, an empty container, or a punctuation mark. */
 const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|\[\]|\{\}|[[\]{},:]/g;
 
-/** A text field with many thousands of lines is slow. */
+/** Longer JSON is not pretty-printed, because a text field with many thousands of lines is slow. */
 const INDENTED_BYTES_MAX = 32 * 1024;
 const INDENTS_MAX = 16;
 
@@ -37,7 +37,7 @@ const LABEL_LENGTH = 200;
 const shortened = (text: string): string =>
   text.length > LABEL_LENGTH ? `${text.slice(0, LABEL_LENGTH)}…` : text;
 
-/** A name has quotes, which tell it from an index. */
+/** The label of a tree row. Member names are quoted, to distinguish them from array indices. */
 export const stepText = (step: Place['step']): string =>
   typeof step === 'string' ? shortened(quotedText(step)) : `${step ?? '$'}`;
 

@@ -1,4 +1,4 @@
-/** A value within a JSON document, as a row of the tree has it, and the path that leads to it. */
+/** The data behind one row of the JSON tree: a value within the document, and its JSONPath. */
 import type { Text } from '../../answers.ts';
 import { type Check, unchanged, withNeighbours } from '../edit.ts';
 
@@ -14,18 +14,18 @@ export interface Found extends Place {
   readonly bytes: number;
   /** The number of an object's members or an array's elements. Undefined for other values. */
   readonly count: number | undefined;
-  /** What JSON.GET has answered: the text in brackets. Undefined if the value is too long to be read for a row. */
+  /** The reply of JSON.GET, which is the value's text inside `[]`. Undefined if the value was too long to fetch. */
   readonly match: Text | undefined;
 }
 
 export interface Value extends Found {
-  /** While these checks pass, each index in the path still refers to the element that was shown. */
+  /** Preconditions for an edit, which ensure that each array index in the path still refers to the element shown. */
   readonly guards: readonly Check[];
 }
 
 export const ROOT: Place = { path: '$' };
 
-/** In a quoted name, only the backslash and the quote are escaped. */
+/** The path of a child. In a member name, only backslashes and quotes need escaping. */
 export const placeIn = ({ path }: Place, step: string | number): Place => ({
   path: `${path}[${typeof step === 'number' ? step : `"${step.replace(/["\\]/g, '\\$&')}"`}]`,
   step,

@@ -1,16 +1,17 @@
 /**
- * The laboratory behind its page: the simulated cluster in a worker, and a film of all that it has done.
+ * The controller of the laboratory page. It runs a simulated cluster in a web worker, and keeps a recording (the film)
+ * of all that has happened.
  *
- * Going back shows the film, which takes no time. Only when the user does something in the past must the cluster be
- * simulated again, from the start to there.
+ * Rewinding only shows the recording, so it is instant. If the user acts at a past time, the cluster is simulated again
+ * from the start up to that time.
  */
 import { Film } from '../../film.ts';
 import { sane } from '../link.ts';
 import type { Deed, Fault, Question, Setup, Told, Trail } from '../messages.ts';
 
-/** The time at which a run is first shown. The cluster has been founded by then. */
+/** The simulated time at which a run is first shown. The cluster has finished starting by then. */
 const START_MS = 2_000;
-/** A command that takes longer is shown without its answer. */
+/** How long to wait for a traced command's reply, in simulated time. After that, the trace is shown without it. */
 const ANSWER_MS = 6_000;
 const FRAME_MS = 16;
 const TRAILS_MAX = 2;
@@ -22,9 +23,9 @@ export class Lab {
   film = new Film();
   setup: Setup = { seed: 1, hasFaults: false };
   deeds: readonly Deed[] = [];
-  /** What the worker said last. */
+  /** The worker's latest reply. */
   told: Told | undefined;
-  /** What was done to the cluster, newest first. */
+  /** The faults injected so far, newest first. */
   faults: readonly Fault[] = [];
   /** The traced commands, newest first. */
   trails: readonly Trail[] = [];
@@ -33,7 +34,7 @@ export class Lab {
   isPlaying = false;
   /** Simulated seconds per real second. */
   speed = 0.1;
-  /** The user is waiting for the simulation. */
+  /** Whether the user is waiting for the simulation to catch up. */
   isBusy = false;
   /** Why the simulation has stopped. */
   trouble: string | undefined;
@@ -41,10 +42,10 @@ export class Lab {
   readonly #listeners = new Set<() => void>();
   /** Counts operations. Beginning a new one cancels all earlier ones. */
   #turn = 0;
-  /** The number of times that a run was started. What the worker says of an earlier one is ignored. */
+  /** The number of the current simulation run. Worker replies that belong to an earlier run are ignored. */
   #run = 0;
   #last: Promise<void> = Promise.resolve();
-  /** Resolves when the run is open. User actions wait for it, since there is no cluster before. */
+  /** Resolves when the simulated cluster exists. User actions wait for this promise. */
   #opening: Promise<void> = Promise.resolve();
 
   constructor() {
@@ -77,7 +78,7 @@ export class Lab {
     await this.#opening;
   }
 
-  /** Runs to where something breaks, or to the end, and shows what came just before. */
+  /** Simulates until a correctness check fails or the run ends, and then replays the last seconds. */
   async search(setup: Setup): Promise<void> {
     await this.open(setup);
     const isWanted = this.#begin();

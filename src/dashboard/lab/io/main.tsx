@@ -6,7 +6,7 @@ import { linkTo, runOf, USUAL } from '../link.ts';
 import { Page } from '../parts/page.tsx';
 import { Lab } from './lab.ts';
 
-/** Identifies the simulation. It is put in when the page is built. */
+/** The version of the simulation's code. The bundler substitutes its value. */
 declare const BUILD: string;
 
 prepare();
@@ -16,7 +16,7 @@ const isOther = build !== undefined && build !== BUILD;
 const remark = isOther
   ? 'This link is from another version of Piazza, so the run may be different.'
   : undefined;
-// Only a server serves this page as `/lab`. Otherwise the path ends in the page's file name.
+// The path is `/lab` only if a Piazza server serves the page. A standalone copy has a file name, and no dashboard.
 const hasDashboard = location.pathname.endsWith('/lab');
 
 if (location.hash === '') void lab.open({ seed: 1, ...USUAL });

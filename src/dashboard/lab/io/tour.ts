@@ -1,11 +1,14 @@
-/** Performs the steps of guided scenes one after the other, however fast the user asks for them. */
+/** Runs the steps of the laboratory's guided tour strictly in sequence, however fast the user clicks. */
 import type { Step } from '../scenes.ts';
 import type { Lab } from './lab.ts';
 
 export class Tour {
   readonly #lab: Lab;
   #last: Promise<void> = Promise.resolve();
-  /** The simulated time at which the last step is over. The next one builds on what has happened by then. */
+  /**
+   * The simulated time at which the previous step ends. The next step must not start earlier, as it builds on that
+   * step.
+   */
   #end = 0;
 
   constructor(lab: Lab) {

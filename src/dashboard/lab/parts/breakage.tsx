@@ -92,7 +92,7 @@ export function Breakage({ lab, scene, theme, chosen, onChoose }: BreakageProps)
   );
 }
 
-/** What the coordination server believes may not be true. This gap is what distributed systems are about. */
+/** Describes a slave's real state together with the coordination server's view of it, since the two may differ. */
 function beliefText({ state }: PictureSlave, truth: string | undefined): string {
   const believed = state === 'alive' ? '' : state;
   if (truth === undefined || truth === 'up') return believed;

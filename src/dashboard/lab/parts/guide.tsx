@@ -1,4 +1,4 @@
-/** Leads through the six scenes, one step at a time. */
+/** The laboratory's guided tour, which leads the user through six scenarios, one step at a time. */
 import { useMemo, useState } from 'preact/hooks';
 
 import type { Lab } from '../io/lab.ts';

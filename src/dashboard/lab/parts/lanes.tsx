@@ -10,10 +10,10 @@ const WIDTH = 900;
 const ROW = 36;
 const TOP = 14;
 const LEFT = 76;
-/** An arrow that did not arrive ends after this time. */
+/** The length, on the time axis, of the arrow for a message that never arrived. */
 const LOST_MS = 1;
 
-/** Steps of the scale: the first that gives at most a dozen lines is taken. */
+/** The possible intervals between grid lines. The smallest that gives at most `LINES_MAX` lines is used. */
 const SCALE_MS = [1, 2, 5, 10, 50, 100, 500, 1_000];
 const LINES_MAX = 12;
 
@@ -86,7 +86,7 @@ interface ArrowProps {
   readonly y: (lane: string) => number;
 }
 
-/** Whatever goes back to the client is dashed. */
+/** The arrow for one message. Arrows that point up, towards the client, are dashed. */
 function Arrow({ step: { at, arrived, from, to, kind }, colour, x, y }: ArrowProps) {
   const x1 = x(at);
   const y1 = y(from);

@@ -20,7 +20,7 @@ export interface PageProps {
   readonly lab: Lab;
   /** Whether a coordination server serves this page, so that there is a dashboard, too. */
   readonly hasDashboard: boolean;
-  /** Something that the user should know about the link. */
+  /** A notice about the URL that was opened, such as that it comes from another version. */
   readonly remark: string | undefined;
 }
 
@@ -83,7 +83,7 @@ export function Page({ lab, hasDashboard, remark }: PageProps) {
   );
 }
 
-/** The events of the cluster, and what was done to it. */
+/** The cluster's events and the injected faults, newest first. */
 function eventsOf({ film, faults, at }: Lab): readonly ClusterEvent[] {
   const done = faults
     .filter((fault) => fault.at <= at)
@@ -91,7 +91,7 @@ function eventsOf({ film, faults, at }: Lab): readonly ClusterEvent[] {
   return [...film.eventsUntil(at), ...done].sort((a, b) => b.at - a.at);
 }
 
-/** What became of a run, if it is over. */
+/** A banner with the simulation's progress, its error, or the outcome of a finished run. */
 function Verdict({ lab: { told, isBusy, setup, reached, trouble } }: { readonly lab: Lab }) {
   if (trouble !== undefined)
     return (
@@ -158,7 +158,9 @@ function Settings({ lab }: { readonly lab: Lab }) {
   );
 }
 
-/** With the seed's faults, the seed also chooses the setup, so that the run is the one that was tested. */
+/**
+ * When the seed generates faults, it also chooses the setup, so that the run matches the simulation test of that seed.
+ */
 const FROM_SEED = { hasFaults: true, replication: undefined, slaves: undefined, copies: undefined };
 
 interface CountProps {

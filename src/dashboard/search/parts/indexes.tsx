@@ -1,4 +1,4 @@
-/** The page about search: a query to try, and the indexes as the status has them. */
+/** The Search page: a form for trying out queries, and a table of the indexes from the cluster status. */
 import type { Status } from '../../../common/message/admin.ts';
 import { bytesText } from '../../../common/text/amounts.ts';
 import {

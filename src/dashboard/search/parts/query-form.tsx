@@ -1,4 +1,4 @@
-/** Runs FT.SEARCH with the visitor's rights, and shows the first results. */
+/** A form that runs FT.SEARCH with the logged-in user's permissions, and shows the first results. */
 import { useState } from 'preact/hooks';
 
 import { useAction, useAsked } from '../../io/asking.ts';

@@ -1,8 +1,9 @@
 /**
  * The entry point of the JSON tree's bundle.
  *
- * It has its own Preact, and shares only `show` with the dashboard's bundle. So it also works in a page that was opened
- * before an upgrade. The tree has no timer and no listener outside of its element, and so needs no removal.
+ * This bundle has its own copy of Preact, and its only interface to the dashboard's bundle is `show`. So it also works
+ * in a page that was opened before a server upgrade. The tree has no timers, and no listeners outside its element, so
+ * it needs no unmounting.
  */
 import { render } from 'preact';
 

@@ -1,4 +1,7 @@
-/** Reads a JSON document a level and a page at a time. The size of a value is asked for before its text. */
+/**
+ * Loads a JSON document lazily, one page of a container's children at a time. Each value's size is queried first, to
+ * decide whether to fetch its text.
+ */
 import type { Answer, Command, Cut } from '../../../../common/message/console.ts';
 import { messageOf } from '../../../../common/util/thrown.ts';
 import { errorIn, isCut, listOf, scalarOf, type Text, textsOf, wordOf } from '../../../answers.ts';
@@ -10,9 +13,9 @@ import { indexIn, PAGE_ROWS } from '../../kind.ts';
 import type { PagePosition, Shown } from '../../parts/paging.tsx';
 import { type Found, guarded, type Place, placeIn, ROOT, type Value } from '../value.ts';
 
-/** A longer value is read only when it is opened. */
+/** The size limit for fetching a value's text for its row. A longer value is fetched only when the user opens it. */
 const ROW_BYTES_MAX = 64 * 1024;
-/** The HTTP port takes no reply that is much longer. */
+/** The size limit for opening a value. The server's HTTP endpoint refuses replies that are much longer. */
 const OPENED_BYTES_MAX = 32 * 1024 * 1024;
 
 const CHANGED = 'This has changed since it was loaded.';
@@ -25,10 +28,12 @@ export async function readRoot(located: Located): Promise<Value> {
   return { ...root, guards: [] };
 }
 
-/** A `Cut` stands for a member whose name is too long for a path. */
+/**
+ * One page of a container's children. A `Cut` (truncated string) stands for a member whose name is too long for a path.
+ */
 export type Level = Shown<Value | Cut>;
 
-/** `place.search` is an index in an array, and a name in an object. */
+/** Reads one page of `parent`'s children. `place.search` is an array index or a member name. */
 export async function readLevel(located: Located, parent: Value, place: PagePosition): Promise<Level> {
   const { type, count = 0 } = parent;
   const rowsAt = async (steps: readonly (Text | number)[]): Promise<Level['rows']> => {
@@ -87,7 +92,7 @@ async function inspect({ database, key }: Located, places: readonly Place[]): Pr
 /** The first match in the reply to a command with a path, or an empty string. */
 const onlyIn = (answer: Answer | undefined): string => wordOf(listOf(answer)[0]);
 
-/** Rejects with the first error. */
+/** Runs the commands, and rejects with the first error reply, if there is one. */
 async function answersTo(database: number, commands: readonly Command[]): Promise<readonly Answer[]> {
   const answers = await runAll(commands, { database, cutAt: CELL_BYTES });
   const error = answers.map(errorIn).find((text) => text !== undefined);
@@ -96,13 +101,13 @@ async function answersTo(database: number, commands: readonly Command[]): Promis
 }
 
 /**
- * A script that pages through an object's names, which no command does. ARGV has the path, the first index, and the
- * count.
+ * A script that returns one page of an object's member names, because JSON.OBJKEYS has no paging. ARGV has the path,
+ * the first index, and the count.
  */
 const SOME_NAMES = `local names = redis.call('JSON.OBJKEYS', KEYS[1], ARGV[1])[1] or {}
 return {unpack(names, ARGV[2] + 1, math.min(#names, ARGV[2] + ARGV[3]))}`;
 
-/** For an object with at most this many names, all are fetched and no script is run. */
+/** Up to this number of members, all names are fetched with JSON.OBJKEYS, without the script. */
 const FEW_NAMES = 1_000;
 
 /** A page of an object's names. A user who may not run scripts can see only the names that fit into one reply. */

@@ -1,4 +1,4 @@
-/** A value of a document as a row, and below it a page of its members or elements. */
+/** A node of the JSON tree: one row for the value and, when it is expanded, a page of its members or elements. */
 import { useState } from 'preact/hooks';
 
 import { bytesText } from '../../../../common/text/amounts.ts';
@@ -16,7 +16,7 @@ import type { Value } from '../value.ts';
 
 interface BranchProps {
   readonly located: Located;
-  /** A new object after each reload, so that the levels below are read again. */
+  /** The value to show. Each reload creates a new object, which makes the expanded children reload, too. */
   readonly value: Value;
   readonly onOpen: (value: Value) => void;
   readonly onAdd: (parent: Value) => void;

@@ -1,4 +1,4 @@
-/** A JSON document as a tree. A row opens to be changed or deleted. */
+/** Shows a JSON document as a tree. Each row can be opened in a dialog, to edit or delete its value. */
 import { useState } from 'preact/hooks';
 
 import { useAction, useAsked } from '../../../io/asking.ts';
