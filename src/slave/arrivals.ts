@@ -1,5 +1,6 @@
 /**
- * What one turn of the event loop brings is handled in one step: one commit, one batch for each peer, one for the clients.
+ * Batches the input of one event-loop turn into one step of the state machine, which then makes one commit, one batch
+ * of frames per peer, and one batch of replies.
  *
  *     peers' frames ─────┐
  *     clients' commands ─┴─► … everything that is ready has been read ─► step
@@ -10,7 +11,7 @@ import type { Happening } from '../common/runner.ts';
 import type { Arrival, Input } from './state.ts';
 
 interface Host {
-  /** Runs `then` when everything that this turn brings has been read. */
+  /** Runs `then` once all input of this event-loop turn has been read. */
   atTurnEnd(then: () => void): void;
   feed(happening: Happening<Input>): void;
 }
@@ -24,8 +25,8 @@ export class Arrivals {
   }
 
   /**
-   * `take` is called when the step begins, and returns undefined if nothing is left. With `isDue`, the step begins at
-   * once.
+   * Queues an input. `take` is called when the step begins, and returns the input, or undefined if there is none any
+   * more. With `isDue`, the step begins at once.
    */
   add(take: () => Arrival | undefined, isDue = false): void {
     if (this.#waiting.length === 0 && !isDue) this.#host.atTurnEnd(() => this.flush());

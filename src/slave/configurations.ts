@@ -1,8 +1,8 @@
 /**
- * What a slave does when it hears of a partition's configuration.
+ * Handles the announcement of a partition's configuration (its epoch and member list).
  *
- * Its members adopt it, and every other slave gives up what it holds. A configuration may come twice, late, or after a
- * probe that said the same. It changes nothing if the replica is fenced at a newer epoch.
+ * The members adopt the configuration, and every other slave releases its replica. An announcement may arrive twice,
+ * late, or after a `probe` frame with the same configuration. It is ignored if the replica is fenced at a newer epoch.
  */
 import type { Partition } from '../common/ids.ts';
 import { type Configuration, hasMember } from '../common/view.ts';

@@ -1,7 +1,7 @@
 /**
- * What the coordination server says to a slave.
+ * Handles the coordination server's messages to a slave. Messages may arrive twice or late.
  *
- * Each configuration in a view is an announcement (`configurations.ts`). Messages may come twice or late.
+ * The partition configurations in a cluster view are passed to `configurations.ts`.
  */
 import { addTo } from '../common/util/add-to.ts';
 import { isLoading } from '../common/dump-load.ts';
@@ -59,7 +59,7 @@ const hearing: Hearing = {
     quarantine(state, command);
   },
 
-  // An operator's veto applies to all commands from now on. It is confirmed as soon as it is in force.
+  // An operator's veto makes this slave vote no on two-phase writes. It is confirmed as soon as it is in force.
   veto({ host }, { isOn }) {
     host.isVetoing = isOn;
     host.out.tell({ kind: 'vetoing', isOn });
@@ -103,7 +103,6 @@ const hearing: Hearing = {
   },
 };
 
-/** The cluster does not have this slave any more. */
 function onDeclaredDead(state: State): void {
   state.extra.push({ kind: 'buried' });
   state.isRegistered = false;
@@ -136,7 +135,7 @@ function onDrained(state: State): void {
   });
 }
 
-/** The process is to stop, and asks to hand over its data. */
+/** Begins a graceful exit: asks the coordination server to move this slave's data to other slaves. */
 export function onLeave(state: State): void {
   if (state.isLeaving) return;
   state.isLeaving = true;
@@ -160,13 +159,13 @@ function onRegistered(state: State, { clusterId, view, tendsDamage = false }: Of
   state.host.requestTimeoutMs = settings.requestTimeoutMs;
   state.host.busy.failureTimeoutMs = settings.windowMs;
   noteMinCopies(state);
-  // Before any answer to a fence, so that a wrong clock is known before this slave is made an owner (U7).
+  // Report before answering any fence, so that a wrong clock is known before this slave is made an owner (U7).
   reportHealth(state);
   noteView(state, state.view);
   state.host.hasGenerations = versionHas(featureVersionOf(state.view), 'table-generations');
   state.host.comparing.partitions = settings.partitions;
   state.view.configurations.forEach((configuration, index) => {
-    onConfiguration(state, index as Partition, configuration); // An index of configurations is a partition.
+    onConfiguration(state, index as Partition, configuration); // The array is indexed by partition.
   });
   tellWhatIs(state);
   state.extra.push({ kind: 'view-changed', view: state.view });
@@ -210,15 +209,15 @@ function onFence(state: State, number: Epoch, partitions: readonly Partition[]):
     if (number < replica.fence) host.out.tell({ kind: 'outdated', partition: index, epoch: replica.fence });
     else fence(replica, number, host, (answer) => answers.push(answer));
   }
-  // This runs after the continuations of the fences, so all answers are there.
+  // This callback runs after those of the `fence` calls above, so `answers` is complete.
   whenDurable(host, (later) => {
     if (answers.length > 0) later.out.tell({ kind: 'fenced', epoch: number, answers });
   });
 }
 
 /**
- * How long an owner may take to finish what is under way before it is handed over (F7). If a member is gone, the
- * coordination server fences it sooner.
+ * How long an owner may take to finish its writes in flight before a leadership transfer (F7). If a member is gone, the
+ * coordination server fences the owner sooner.
  */
 const QUIESCE_MS = 1_000;
 
@@ -238,13 +237,13 @@ function onQuiesce(state: State, number: Epoch, partitions: readonly Partition[]
   if (ready.length > 0) onFence(state, number, ready);
 }
 
-/** Whether a fence would leave nobody waiting for an unknown outcome. */
+/** Whether nothing is in flight, so that fencing now would leave no outcome uncertain. */
 const isAtRest = (replica: Replica): boolean =>
   replica.committed >= replica.log.end.seq &&
   replica.waiting.length === 0 &&
   growOf(replica)?.stage !== 'adopting';
 
-/** Fences the owners that have finished what was under way, or whose time for it is over. */
+/** Fences the quiescing owners that have finished their writes in flight, or have run out of time. */
 export function endQuiesce(state: State): void {
   if (state.quiescing.size === 0) return;
   const ready = new Map<Epoch, Partition[]>();

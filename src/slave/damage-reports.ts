@@ -1,8 +1,8 @@
 /**
- * What a damaged slave says to the coordination server, and hears from it (K2 to K4).
+ * Reports a damaged store to the coordination server, and handles that server's verdict (K2 to K4).
  *
- *     damage is noted ─► told, and with each registration ─┬─► `rebuild`: its data is set aside, and it starts again empty
- *                                                          └─► `irreplaceable`: it stays, and its clients hear why
+ *     damage found ─► report now and at each registration ─┬─► `rebuild`: set the data aside, restart empty
+ *                                                          └─► `irreplaceable`: stay, and give clients the reason
  *
  * Damage is detected elsewhere (`replication/table-damage.ts`).
  */

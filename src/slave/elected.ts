@@ -1,11 +1,11 @@
 /**
- * News of elections. Where the members of a partition elect its owner, nobody else can announce it:
+ * Announces election results. With `raft`, a partition's members elect its owner, so the winner must announce itself:
  *
  *     elected and open ─► the coordination server, which journals it
  *                     └─► every other slave, so that clients find the owner while that server is away
  *
- * An owner is announced when it is open. By then a majority holds an entry of its epoch, so no older configuration can
- * come back.
+ * An owner announces itself once it has opened the partition to clients. By then a majority holds an entry of its
+ * epoch, so no older configuration can come back.
  */
 import type { SlaveId } from '../common/ids.ts';
 import type { AdoptedConfiguration, HeldPartition } from '../common/message/control.ts';
@@ -13,7 +13,7 @@ import type { View } from '../common/view.ts';
 import { onConfiguration } from './configurations.ts';
 import { isPartition, type State } from './state.ts';
 
-/** Tells everybody which partitions this step has opened. */
+/** Announces the partitions opened in this step to the coordination server and to all linked slaves. */
 export function spreadElected(state: State): void {
   const { host, links, isRegistered } = state;
   const items = host.out.elected;
@@ -61,7 +61,7 @@ function see(state: State, items: readonly AdoptedConfiguration[]): readonly Ado
   return news;
 }
 
-/** A view from the coordination server, with what this slave has heard of elections since that was journaled. */
+/** Merges a view from the coordination server with any newer election results that this slave knows. */
 export function withElections({ view: before, host }: State, view: View): View {
   if (before?.clusterId !== view.clusterId || host.protocol.elections === undefined) return view;
   const configurations = view.configurations.map((configuration, partition) => {

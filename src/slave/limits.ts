@@ -5,23 +5,25 @@
 import { RECORD_BYTES_MAX } from '../redis/commands/limits.ts';
 
 export interface Limits {
-  /** An entry of the log takes no more commands when it has reached this size: it must fit in a frame. */
+  /** The size at which no more commands are added to a log entry, since the entry must fit in a frame. */
   readonly entryBytes: number;
-  /** A step takes no more writes when what it logs has reached this size: that is one commit of the store. */
+  /**
+   * The logged bytes at which a step of the state machine stops evaluating writes. This bounds the size of a commit.
+   */
   readonly stepBytes: number;
-  /** A merged message takes no more entries when it has reached this size. */
+  /** The size at which no more log entries are merged into one message to a peer. */
   readonly messageBytes: number;
   /** The most bytes of entries in one `level` or `fetched` message. The rest follows in further messages. */
   readonly catchUpBytes: number;
   /** The maximum log bytes in flight to a learner, or to a `raft` replica. A single entry may be larger. */
   readonly streamBytes: number;
-  /** How much of the log may wait for members to acknowledge it. When it is more, clients wait. */
+  /** The maximum log bytes that replicas have not acknowledged yet. Beyond that, clients wait. */
   readonly unsettledBytes: number;
-  /** When a learner lacks no more entries than this, new writes are held back. */
+  /** When a learner (a replica being built) is at most this many entries behind, new writes are held back. */
   readonly nearlyCaughtUpEntries: number;
   /**
-   * While this many keys wait for the next checkpoint of a large store, commits stall, and a learner takes no more of a
-   * backlog.
+   * While this many keys await the next checkpoint of a large store, commits stall, and a learner pauses its catch-up
+   * from the replication backlog.
    */
   readonly waitingKeys: number;
   /** The most requests that wait for one partition. More are refused. */
@@ -40,11 +42,11 @@ export interface Limits {
   /** The number of small records, or of KiB, that one slice of the scrub reads: a millisecond or two of work. */
   readonly scrubRecords: number;
   /**
-   * A damaged slave makes no checkpoints. It takes no more entries once this many bytes wait in memtables and in the
-   * log.
+   * A slave with a damaged store makes no checkpoints. It stops accepting log entries once this many bytes have piled
+   * up in memtables and in the log.
    */
   readonly damagedBytes: number;
-  /** A collection with more bytes is kept on pages. */
+  /** The maximum size of a collection stored in a single record. A larger collection is split into pages. */
   readonly recordBytes: number;
   /**
    * A reply above `wholeElements` or `bytes` is sent in parts, limited by `elements` and `bytes`

@@ -9,7 +9,7 @@ import { unreachableComplaint } from './io/own-address.ts';
 import { startSlave } from './io/slave-start.ts';
 
 async function main(argv: readonly string[]): Promise<void> {
-  // If a step never settles, Node ends for lack of work. That must not look like success.
+  // If a startup promise never settles, Node exits once its event loop is empty. That must not look like success.
   process.exitCode = 1;
   const config = loadConfig('slave-server', argv, process.env);
   const complaint = await unreachableComplaint(config, argv);

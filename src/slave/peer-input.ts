@@ -1,8 +1,8 @@
 /**
  * Routes each peer message to its replica, after checking the sender.
  *
- * A message counts only if its sender is a member, and has the store that the configuration names (N3). Everything else
- * is dropped. The sender asks again, and its own view will have caught up by then.
+ * A message is accepted only if the partition's configuration lists its sender, with the same store id (N3). Other
+ * messages are dropped. The sender retries, and its cluster view will have caught up by then.
  */
 import type { Partition, SlaveId, StoreId } from '../common/ids.ts';
 import { onCopyBegin, onCopyPart } from './migration/receiver.ts';

@@ -1,13 +1,14 @@
-/** How much of the log a slave keeps: in its WAL and in memory, and in the backlog while another slave or an archiver is away (G6, A6). */
+/**
+ * Log retention: how much of the log a slave keeps in its WAL and in memory, and in the replication backlog (files for
+ * an absent slave or a lagging archiver; G6, A6).
+ */
 import type { LogPosition } from '../common/message/archive.ts';
 import { after, type Instant } from '../common/time.ts';
 import { hasOutdated, trimRecords } from './log/record-log.ts';
 import { growOf, isMember, type Replica } from './replication/replica.ts';
 import type { State } from './state.ts';
 
-/**
- * How long a former member keeps its data. A machine that restarts is back by then, and lacks only what has changed.
- */
+/** How long a former member keeps its data. It is long enough for a host to reboot and then resync partially. */
 export const RETIRED_KEEP_MS = 300_000;
 
 /** By default, the backlog may grow to this fraction of the tables' size, but at least to `BACKLOG_BYTES_MIN`. */
@@ -59,7 +60,7 @@ function dropRecords(state: State, keepBytes: number): ReadonlyMap<Replica, numb
   const isCheckpointed = (index: number, seq: number): boolean => {
     const replica = replicas[index];
     if (replica === undefined || replica.log.end.seq < seq) return true;
-    // A learner is fed from memory, so it need not keep damaged records on disk.
+    // Learners are served from the in-memory log, so damaged WAL records can be dropped even if a learner lacks them.
     return replica.table.checkpointed.seq >= seq && (hasOutdated(records) || lackedAfter(replica) >= seq);
   };
   const leaving = new Map<Replica, number>();
@@ -99,7 +100,7 @@ function isBacklogForSlave(state: State, replicas: readonly Replica[]): boolean 
   const hasFewerThan = (members: number): boolean =>
     replicas.some((replica) => isMember(replica) && replica.configuration.members.length < members);
   const wanted = Math.min(view.settings.replicas || Infinity, view.slaves.size);
-  // A cut link removes a member, too, which may be neither dead nor sick.
+  // A broken link can also cause a member's removal, although that slave is neither dead nor sick.
   if (isAnyAway || replicas.some(isRead) || hasFewerThan(wanted))
     state.backlogUntil = after(host.now, RETIRED_KEEP_MS);
   return host.now < state.backlogUntil && hasFewerThan(view.slaves.size);

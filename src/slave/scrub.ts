@@ -21,7 +21,7 @@ const REST_FACTOR = 30;
 const REST_MS_MIN = 100;
 const REST_MS_MAX = 2_000;
 
-/** The factor by which pauses grow while the event loop is loaded, except when surveying known damage. */
+/** The factor by which pauses grow while the event loop is busy, unless the slave is already known to be damaged. */
 const YIELD_FACTOR = 5;
 
 /** A slice that takes longer than this halves the next slice, down to `SHARE_MIN` of the usual size. */
@@ -101,7 +101,8 @@ function end(state: State): void {
 }
 
 /**
- * Skips a damaged slave's table during a checkpoint, which may never end. Abandoning the checkpoint starts a new pass.
+ * Whether to scrub a table. A damaged slave skips a table with a checkpoint in progress, since that checkpoint may
+ * never finish. If it is abandoned, a new scrub pass starts.
  */
 const isWorthScrubbing = ({ isStored, isDamaged, checkpointing }: Table, { damage }: Host): boolean =>
   isStored && !isDamaged && (checkpointing === undefined || damage === undefined);

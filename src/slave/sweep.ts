@@ -1,6 +1,6 @@
 /**
- * The sweep: an owner removes keys and fields that have expired and that nobody asks for, the pages of collections that are gone, and
- * the keys of discarded databases.
+ * The sweep is an owner's background cleanup. It removes expired keys and hash fields, the pages of deleted
+ * collections, and the keys of databases that FLUSHDB has discarded.
  *
  * A slave's partitions share one budget, round-robin. If a sweep exhausts it, the next sweep follows soon, so even a
  * single partition keeps up with its writers, and clients are served in between. A removal is a normal write (W4).
@@ -34,19 +34,19 @@ const PAGE_COST = 2;
 /** The maximum number of records prefetched from disk at once. */
 const AWAITED_MAX = 128;
 
-/** How often keys are looked for while the sweep keeps up. */
+/** The interval between sweeps when there is no backlog. */
 const SWEEP_EVERY_MS = 80;
 
 const pauseOf = ({ sweep }: State): number => (sweep.isBehind ? URGENT_TICK_MS : SWEEP_EVERY_MS);
 
 /**
- * During CLIENT PAUSE and an inbound move (T2), only abandoned pages are removed. A slave without a view must assume a
- * move.
+ * Whether expiry is suspended, so that only pages of deleted collections are removed. This holds during CLIENT PAUSE
+ * and a migration from Redis (T2), and until the first cluster view shows whether a migration is running.
  */
 const removesPagesOnly = ({ move, view, areClientsPaused }: State): boolean =>
   areClientsPaused || view === undefined || keepsExpired(move);
 
-/** What expires before this time is due. */
+/** The cutoff time: keys that expire before it are due for removal. */
 const dueBefore = (state: State, now: Stamp): Stamp => (removesPagesOnly(state) ? stamp(LONG_AGO + 1) : now);
 
 const isAbandoned = (key: Key): boolean => databaseOf(key) === ABANDONED;
@@ -96,8 +96,8 @@ function dueAmong(state: State, replicas: readonly Replica[]): readonly Replica[
 }
 
 /**
- * Whether a partition's last removal is uncommitted, so that its table would list the same keys again. The log may have
- * been cut since.
+ * Whether a partition's last removal is uncommitted, so that its table would list the same keys again. Allows for that
+ * entry having been truncated from the log.
  */
 const isRemoving = ({ sweep }: State, { partition, committed, log, prepared }: Replica): boolean =>
   prepared.hasFlush || committed < Math.min(sweep.logged.get(partition) ?? 0, log.end.seq);
@@ -121,7 +121,7 @@ function removeExpired(state: State, batch: WriteBatch, replica: Replica, budget
   const due = expiredKeys(host.tables, replica.table, dueBefore(state, stampNow(replica, host)), budget);
   const all = removesPagesOnly(state) ? due.filter(isAbandoned) : due;
   const keys = inMemory(host.tables, replica.table, all);
-  // Keys still on disk use up the budget, so that the next sweep follows soon and takes those that have been read.
+  // If some keys are still being prefetched, charge the whole budget, so that the next sweep follows soon.
   const awaitedCost = keys.length < all.length ? budget : 0;
   if (keys.length === 0) return awaitedCost;
   const pendingEntry = batch.pendingEntry(replica);

@@ -1,8 +1,9 @@
 /**
- * Write stalls: commits of the log wait while checkpoints are too far behind. Otherwise each checkpoint would be larger than the last,
- * until it takes gigabytes and minutes: beyond some tens of thousands of pages their cost is quadratic (`nested-writes.ts`).
+ * Write stalls: WAL commits wait while checkpoints are too far behind. Otherwise each checkpoint would be larger than
+ * the last, until one takes gigabytes and minutes, since beyond some tens of thousands of pages a checkpoint's cost is
+ * quadratic (`nested-writes.ts`).
  *
- * Invariant: commits wait only for checkpoints that do not wait for them.
+ * Invariant: a WAL commit never waits for a checkpoint that is itself waiting for the WAL.
  */
 import { scaledToMemory } from '../common/memory-limit.ts';
 import { canCheckpointsRelieve } from './replication/checkpointer.ts';
@@ -22,8 +23,8 @@ const PAGE_BYTES = 4_096;
 const LITTLE_BYTES = 4 << 20;
 
 /**
- * The number of keys that wait behind running checkpoints. Learners have flow control instead, which leaves other
- * partitions alone.
+ * The number of memtable keys queued behind running checkpoints. Learners (replicas being built) are not counted: they
+ * use flow control instead, which does not stall other partitions.
  */
 export function waitingKeysOf(replicas: readonly Replica[], host: Host): number {
   if (takesManyKeys(host.tables, host.limits)) return 0;

@@ -1,13 +1,14 @@
 /**
- * Detects whether this slave still hears anybody in its cluster ("company") or is isolated ("alone") (P6).
+ * Detects whether this slave can still reach any server of its cluster ("company") or is isolated ("alone") (P6). In
+ * the diagram, a "window" is the failure timeout, and a "look" is one check.
  *
  *     heartbeats answered ──► company
  *     no answer for a window ──► the peers are asked, at each look ──► one of them answers ──► company
  *                                                                  └─► none for half a window ──► alone
  *
- * An open link proves nothing: when packets are lost, it looks open for seconds. Nor do leases, since idle slaves may
- * have none. A check ("look") that runs late only asks again, because answers may be waiting unread. The consequences
- * of isolation are decided elsewhere.
+ * An open link proves nothing: when packets are lost, it seems open for seconds. Nor do leases, since idle slaves may
+ * have none. A check that runs late only pings again, because answers may be waiting unread. The consequences of
+ * isolation are decided elsewhere.
  */
 import type { Instant } from '../../common/time.ts';
 
@@ -27,7 +28,7 @@ export interface Signs {
   readonly failureTimeoutMs: number;
 }
 
-/** To be called with each heartbeat. `ask`: the caller must now ask all peers for a sign of life. */
+/** Checks for isolation; call it with each heartbeat. If it returns `ask`, the caller must ping all peers. */
 export function look(company: Company, signs: Signs): 'company' | 'ask' | 'alone' {
   const { now, answeredAt, heardAt, failureTimeoutMs } = signs;
   const isLate = now - company.lookedAt >= failureTimeoutMs;

@@ -1,4 +1,4 @@
-/** A slave's place in its cluster, derived from its state: what it registers with, and whether it is alone. */
+/** Derives from a slave's state its registration message, and facts about its peers and leases. */
 import type { HeldPartition, Registration } from '../../common/message/control.ts';
 import type { Instant } from '../../common/time.ts';
 import { damageReportOf } from '../damage-reports.ts';
@@ -45,7 +45,7 @@ function withLast({ replicas }: State, held: HeldPartition): HeldPartition {
 export const hasOthers = ({ view, config }: State): boolean =>
   [...(view?.slaves.values() ?? [])].some(({ id, stage }) => id !== config.self.slave && stage !== 'dead');
 
-/** Whether a lease from any other slave holds. Also true if this slave shares no partition with anybody. */
+/** Whether this slave holds a live lease from any other slave. Also true if it shares no partition. */
 export function holdsAnyLease(state: State, now: Instant): boolean {
   const peers = replicasOf(state).flatMap((replica) => [...replica.peers.values()]);
   return peers.length === 0 || peers.some(({ heldUntil }) => heldUntil > now);

@@ -1,9 +1,9 @@
 /**
  * Watchdog: decides whether a late main loop is busy or hung (B1). It runs in the heartbeat worker.
  *
- *     its timer runs in time          the loop turns
- *     late, and work is noted         busy: that counts as a turn, and others wait for it (B2)
- *     late, and nothing is noted      it hangs: the loop counter stands still, and the slave is declared dead
+ *     its timer runs in time          healthy
+ *     late, with progress             busy: the loop counter advances, and other servers wait (B2)
+ *     late, without progress          hung: the loop counter stands still, and the slave is declared dead
  *
  * Long work leaves much garbage, and garbage collection notes no progress. So the loop may pause for as long as it was
  * recently busy. A large command also gets an allowance of processor time. An ordinary command gets no such grace, so
@@ -11,7 +11,7 @@
  */
 import type { Progress } from '../../common/progress.ts';
 
-/** What is seen of the process at one moment. */
+/** A measurement of the process at one moment. */
 export interface Sample extends Progress {
   readonly atMs: number;
   /** How long ago the main loop's timer was due. At 0 or less, it is on time. */
@@ -48,13 +48,13 @@ const SPIN_MS = 25;
 /** A command that grows memory by this much is a suspect if the process dies. */
 const GROWTH_BYTES = 512 << 20;
 
-/** A turn that makes progress may exceed `turnMsMax` by this multiple of its command's allowance. */
+/** An event-loop turn that makes progress may exceed `turnMsMax` by this multiple of `Sample.allowanceMs`. */
 export const ALLOWANCES_A_TURN = 5;
 
 /** Below this share of a processor, the process counts as blocked, and its allowance does not apply. */
 const SHARE_MIN = 1 / 32;
 
-/** One turn of the loop that is late. */
+/** An event-loop turn that is running late. */
 interface Stall {
   readonly began: Usage;
   /** The processor time at the last progress. */

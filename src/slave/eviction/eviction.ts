@@ -31,7 +31,7 @@ import { Share } from './share.ts';
 import { Tally } from './tally.ts';
 import type { Budget, Victim } from './victims.ts';
 
-/** How many records one step reads for eviction. That takes some milliseconds. */
+/** The maximum number of records that one step reads for eviction, which takes a few milliseconds. */
 const BUDGET = 16_384;
 
 /** The cost of deleting a record, in record reads. */
@@ -61,7 +61,7 @@ export function currentShare(state: State): Share | undefined {
   return share;
 }
 
-/** The evictions of one batch. */
+/** Performs the evictions of one write batch. */
 export class Eviction {
   readonly #state: State;
   readonly #share: Share;
@@ -75,7 +75,7 @@ export class Eviction {
     this.#batch = batch;
   }
 
-  /** Makes room for a write to this partition. With `later`, the write must be parked until the next tick. */
+  /** Makes room for a write to this partition. If it returns `later`, the write must wait until the next tick. */
   makeRoom(replica: Replica): 'room' | 'later' | 'full' {
     this.#share.endWrite();
     const room = this.#roomFor(replica);
@@ -135,11 +135,11 @@ export class Eviction {
   }
 
   /**
-   * Deletes keys of discarded databases, and returns whether any exist. If they must wait, this step evicts nothing
-   * more.
+   * Deletes keys of databases that FLUSHDB has discarded, and returns whether there may be such keys. If the deletion
+   * cannot continue at once, this step evicts nothing more.
    */
   #removeDiscarded(tallies: ReadonlySet<Tally>): boolean {
-    // Only a single partition discards databases.
+    // Databases are discarded only in a cluster with a single partition.
     const [tally] = tallies;
     if (tally === undefined || !mayHaveDiscarded(tally.replica)) return false;
     const goesOn = clearDiscarded(this.#state, this.#batch, tally.replica, DISCARDED_AT_ONCE);
@@ -185,7 +185,7 @@ export function evictSome(state: State): void {
 export const isEvictionDue = ({ share, areClientsPaused }: State): boolean =>
   share !== undefined && !areClientsPaused && share.excessBytes > 0 && share.canFree;
 
-/** Checks each tally against a fresh count, in tests and the simulator. */
+/** Checks each partition's running size totals against a fresh count. For tests and the simulator. */
 export function checkTallies({ share, host }: State): void {
   if (host.damage !== undefined) return;
   for (const tally of share?.tallies.values() ?? []) {

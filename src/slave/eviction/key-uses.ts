@@ -1,6 +1,6 @@
 /**
- * When the keys of a partition were last used, and how often. Only its owner knows that, and only in memory: reads write nothing,
- * and the next owner begins anew.
+ * Tracks when and how often each key of a partition was used. The statistics exist only in the owner's memory, so reads
+ * cause no writes, and a new owner starts from scratch.
  *
  * The frequency counter is Redis' logarithmic one (`lfu-log-factor`). It falls by one per `lfu-decay-time`, and is kept
  * only under an `lfu` policy. Under an `lrm` policy only writes count as uses.
@@ -19,7 +19,7 @@ const MINUTE_MS = 60_000;
 /** The gap between the times recorded for simultaneous uses, which preserves their order. */
 const APART_MS = 2 ** -14;
 
-/** Longer than any process runs. */
+/** A duration longer than the life of any process. */
 const AGES_MS = 2 ** 40;
 
 /** The current settings for tracking uses. */

@@ -58,7 +58,7 @@ export function lookupsFor(
   });
 }
 
-/** To be called once for a request, however often it was evaluated. */
+/** Adds a request's hits and misses to the statistics. Call it once, however often the request was evaluated. */
 export function countLookups({ host }: State, { hits, misses }: Lookups): void {
   host.hits += hits;
   host.misses += misses;

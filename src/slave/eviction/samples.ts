@@ -1,7 +1,8 @@
 /**
  * Walks over the committed keys of a table in batches, to find candidates for eviction. Hidden keys are skipped.
  *
- * The table may change between two samples. Then a key may come twice or wait for the next walk, and some are gone already.
+ * The table may change between two samples. A key may then be returned twice, be missed until the next walk, or no
+ * longer exist.
  */
 import { isHidden, type Key } from '../../common/ids.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
@@ -61,7 +62,7 @@ function* keysWithin(
   }
 }
 
-/** Only the keys that expire, the earliest first. For a table in which they are rare. */
+/** Walks only the keys that have an expiry, earliest first. Used for tables in which such keys are rare. */
 export function* expiringKeysOf(store: OrderedStore, table: Table): Walk {
   for (const span of expirySpans(table.id))
     for (let { from } = span; ;) {

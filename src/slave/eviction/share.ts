@@ -1,11 +1,11 @@
 /**
  * A slave's share of `maxmemory`, and how much of it is used. A `Share` exists only while `maxmemory` is set.
  *
- * The share is proportional to the partitions that the slave owns, and any of them may use all of it. With a share per
- * partition, one `{tag}` would cause evictions in an empty cluster. A briefly closed partition still counts, or the
- * others would lose keys.
+ * The share is proportional to the number of partitions that the slave owns, and they all draw on it together. With a
+ * limit per partition, one large `{tag}` would cause evictions in a nearly empty cluster. A briefly closed partition
+ * still counts, or the share would shrink and keys of the other partitions would be evicted.
  *
- * Invariant: `usedBytes` is the sum of the tallies.
+ * Invariant: `usedBytes` is the sum of the tallies (the running size totals of the partitions).
  */
 import type { Key, Partition } from '../../common/ids.ts';
 import type { Maxmemory } from '../../common/maxmemory.ts';
@@ -28,8 +28,8 @@ export class Share {
   bytes = 0;
   usedBytes = 0;
   /**
-   * The excess that a changed share or one large write has caused, and that is not evicted yet. It is evicted
-   * gradually: a write waits only until there is room for itself.
+   * The bytes still to evict after a change of the share, or after one large write. This backlog is evicted gradually:
+   * a write waits only until its own size has been freed.
    */
   backlogSizeBytes = 0;
   readonly #host: Host;
@@ -47,7 +47,7 @@ export class Share {
     return Math.max(0, this.usedBytes - this.bytes);
   }
 
-  /** Whether there are keys to evict, or pages to remove. Some may not be committed yet. */
+  /** Whether there are keys to evict or pages to remove, including uncommitted ones. */
   get canFree(): boolean {
     for (const tally of this.tallies.values())
       if (tally.abandoned.size > 0 || this.victims.countIn(tally) > 0 || mayHaveDiscarded(tally.replica))
@@ -59,9 +59,7 @@ export class Share {
     this.#usedBefore = this.usedBytes;
   }
 
-  /**
-   * Lets a large write raise the backlog. Such writes do not add up, so the backlog grows only to the largest of them.
-   */
+  /** Raises the backlog to the excess that a large write has added. For several large writes, the maximum counts. */
   endWrite(): void {
     const added = Math.min(this.usedBytes - this.#usedBefore, this.excessBytes);
     if (added >= LARGE_WRITE_BYTES) this.backlogSizeBytes = Math.max(this.backlogSizeBytes, added);

@@ -1,5 +1,5 @@
 /**
- * How much data a partition has, with the writes that are not committed yet.
+ * A tally: running totals of a partition's size and key count, including uncommitted writes.
  *
  *     counted once: the store's sum + the memtables + uncommitted writes ─► then each write of the owner adds its difference
  *

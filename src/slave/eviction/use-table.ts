@@ -107,7 +107,7 @@ export class UseTable {
     return (this.#words[4 * slot + 1] ?? 0) & COUNTER;
   }
 
-  /** `found`: what `aim` has returned. */
+  /** Stores the time and counter of the selected key. `found` is the result of `aim`. */
   put(found: number, time: number, counter: number): void {
     const slot = found === ABSENT ? this.#newSlot() : found;
     this.#words[4 * slot] = this.#hash;

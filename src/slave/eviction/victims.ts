@@ -1,9 +1,9 @@
 /**
- * The eviction policy: which key goes next. As in Redis it is the worst of a sample, not of all keys.
+ * Chooses the next key to evict. As in Redis, the policy is applied to a sample, not to all keys.
  *
  *     a walk over the partitions in turn ─► samples ─► a pool of the worst candidates ─► one victim for eight sampled keys
  *
- * Invariant: a victim is a key that clients see and that the policy allows, as of the uncommitted writes.
+ * Invariant: a victim is visible to clients and evictable under the policy, taking uncommitted writes into account.
  */
 import type { Key } from '../../common/ids.ts';
 import type { Policy } from '../../common/maxmemory.ts';

@@ -1,9 +1,10 @@
 /**
- * While a sick machine is found and replaced, requests wait instead of failing (protocol U8).
+ * Extends request deadlines while a sick host (one with a bad disk, network or clock) is detected and replaced (U8).
  *
- * Replacing a sick machine takes longer than replacing a dead one: the symptom must persist, and a sick leader must be
+ * Replacing a sick host takes longer than replacing a dead one: the symptom must persist, and a sick leader must be
  * replaced first. So from the first symptom, deadlines are extended as for a busy slave (B2), for at most one
- * `--request-timeout`. This applies only in symmetric mode, whose clients have no other server to go to.
+ * `--request-timeout`. This applies only in symmetric mode (three or more `piazza-server`s), whose clients have no
+ * other server to go to.
  */
 import { isSlowing } from '../../common/message/health.ts';
 import { after, NEVER } from '../../common/time.ts';

@@ -1,4 +1,4 @@
-/** How long commits of the WAL take, from one probe at a time. */
+/** Measures the latency of WAL commits, with one probe in flight at a time. */
 import type { Instant } from '../../common/time.ts';
 
 /** The result is the median of this many probes, so that one hiccup does not show. */

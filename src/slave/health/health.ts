@@ -1,4 +1,4 @@
-/** What a slave keeps of the probes of its disk and its links (`probing.ts`). */
+/** The state of a slave's disk and link probes (`probing.ts`). */
 import type { SlaveId } from '../../common/ids.ts';
 import { type Instant, LONG_AGO } from '../../common/time.ts';
 import { DiskProbes } from './disk-probes.ts';
@@ -13,7 +13,7 @@ export interface Health {
   reportedAt: Instant;
   /** Whether the view names a sick slave that is alive. */
   isAnySick: boolean;
-  /** The first and the last sign of the latest failover (`deadlines.ts`). */
+  /** When the first and the last symptom of the latest failover were seen (`deadlines.ts`). */
   troubleSince: Instant;
   troubleAt: Instant;
 }

@@ -4,9 +4,9 @@
  * Delay is measured relative to the link's fastest round trip, so distance does not count. The worst of three signs is
  * used:
  *
- *     a stall      the mean of the last probes is high; one without an answer counts with its age
- *     losses       several probes of the last seconds had to be sent again, and one just now
- *     no link      it cannot be opened
+ *     a stall      the mean of the last probes is high; an unanswered probe counts with its age
+ *     losses       several probes of the last seconds were retransmitted, including a recent one
+ *     no link      the connection cannot be opened
  */
 import type { Instant } from '../../common/time.ts';
 
@@ -20,12 +20,13 @@ const KEPT_MAX = 20;
 const PROBES_MIN = 3;
 
 /**
- * This many late answers among the remembered probes indicate packet loss. They count with `LOSS_SHARE` of their delay.
+ * The number of late answers among the remembered probes that indicates packet loss. The delay reported for loss is the
+ * delay of these answers times `LOSS_SHARE`.
  */
 const LOSSES = 3;
 const LOSS_SHARE = 2 / 3;
 
-/** A slave that has started is dialled within this time. */
+/** The time allowed for connecting to a newly started slave, before a closed link counts as delayed. */
 const DIAL_MS = 2_000;
 
 interface RoundTrip {

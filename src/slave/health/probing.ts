@@ -24,7 +24,7 @@ const IDLE_REPORT_MS = 2_000;
 /** Each slave probes only this many successors in name order, so that the cost does not grow with the cluster. */
 const PEERS_MAX = 4;
 
-/** 1,600 bytes, more than an Ethernet frame. No lease is ever given under epoch 0. */
+/** Pads a ping to 1,600 bytes, more than an Ethernet frame. The items use epoch 0, so they obtain no lease. */
 const PADDING: readonly PingItem[] = Array.from({ length: 100 }, () => ({
   partition: partition(0),
   epoch: epoch(0),
@@ -83,15 +83,16 @@ export function reportHealth(state: State): void {
   });
   const diskMs = health.disk.commitMs(now);
   const { heartbeatMs = IDLE_REPORT_MS } = state.view?.settings ?? {};
-  // Promise frequent reports only while in use: probing because of a sick slave may stop at any time.
+  // Announce a short report interval only while clients are active: probing because of a sick slave may stop at any
+  // time.
   const isInUse = now + 2 * heartbeatMs < inUseUntil(state);
   const nextMs = isInUse ? heartbeatMs : Math.max(heartbeatMs, IDLE_REPORT_MS);
   host.out.tell({ kind: 'health', atMs: now, wallMs: wall, systemWallMs: wall, diskMs, links, nextMs });
 }
 
 /**
- * Times a commit. Skipped under read-only load, to avoid fsyncs. After the last write, the probe also stores the commit
- * mark.
+ * Times a commit. Skipped under read-only load, to avoid fsyncs. After the last write, the probe's commit also persists
+ * how far each log is committed (the commit mark).
  */
 function probeDisk(state: State): void {
   const { health, host, commitMarks } = state;

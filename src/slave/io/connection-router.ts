@@ -2,7 +2,7 @@
  * Routes each connection to the dispatcher that serves it.
  *
  *     a server, whose first command is PIAZZA GATEWAY, READER or RELAY ─► the slave
- *     a client at the port for reads                                  ─► the slave, unless the gateway stands for one Redis
+ *     a client at the port for reads                                  ─► the slave, unless the gateway acts as one Redis
  *     any other client ─► the gateway in this process, if there is one; otherwise the slave
  *
  * There is a gateway if clients may send any command to any slave (`common/replication.ts`), and in `piazza-server`.
@@ -42,7 +42,7 @@ export class ConnectionRouter implements RespHandler {
       if (!isServer && dispatcher !== this.#dispatcherFor(connection)) connection.closeAfterReplies();
   }
 
-  /** Commands of clients wait from now on, until `admit`. */
+  /** Holds back clients' commands until `admit` is called. */
   holdBack(): void {
     this.#early = new Set();
   }
@@ -67,7 +67,7 @@ export class ConnectionRouter implements RespHandler {
     return [...this.#clients].some(([connection, { isServer }]) => !isServer && connection.pending > 0);
   }
 
-  /** How many of the connections and bytes since the start were those of other servers. */
+  /** The connection and byte totals that are due to other servers rather than clients, since startup. */
   get ofServers(): ServersShare {
     const sum = { ...this.#ofClosed };
     for (const [connection, { isServer }] of this.#clients) if (isServer) addConnection(sum, connection);

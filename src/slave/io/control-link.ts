@@ -5,8 +5,8 @@
  *     waiting ─► dialling ─► registering ─► registered ─► (closed, refused, no answer) ─► waiting …
  *                 100 ms, doubling to 500 ms, after each failure; the servers in turn, at first without a pause
  *
- * A dead machine closes no connections. So when the server falls silent, its link is kept while another server is
- * tried. That server accepts the slave if it is the leader, and otherwise names the leader.
+ * A dead host closes no connections. So when the current server falls silent, the slave keeps that link, and also tries
+ * another server. The other server either is the leader and accepts the slave, or replies with the leader's address.
  *
  * Waiting and successful registration are each logged once. Messages from the state machine are dropped while the slave
  * is unregistered; it resends what matters after registering. This file does not interpret messages.
@@ -29,11 +29,14 @@ import { afterSlack, slackMs } from '../../common/clocks/io/thread-lateness.ts';
 const ANY_SECRET = ' without an answer; if it has a --secret-file, this slave needs the same one';
 
 export interface ControlEvents {
-  /** What to register with at this moment. */
+  /** Builds an up-to-date registration message. */
   registration(): Registration;
-  /** `server`: the address that the link has reached. A name may have several, and the others may lead elsewhere. */
+  /**
+   * Handles a message. `server` is the IP address actually connected to, since a host name may resolve to several
+   * servers.
+   */
   message(message: ToSlave, server: Address): void;
-  /** A request from the server to this slave's journal voter. It may come whether or not the slave is registered. */
+  /** Handles a request to this slave's replica of the metadata log. Requests may arrive even while unregistered. */
   question(question: Question, answer: (answer: Answer) => void): void;
   closed(): void;
   /** Called after a failed dial or a closed link if `isLeaderInReach` is false. */
@@ -54,14 +57,14 @@ const SHORT_ROUNDS = 2;
 const REGISTRATION_MS_MAX = 5_000;
 
 /**
- * The registration timeout for a just-lost leader. Its network may be at fault, and the next leader does not wait long
- * (U6).
+ * The registration timeout for the leader whose link has just ended. It is short, because that server's network may be
+ * faulty, and the next leader does not wait long for slaves (U6).
  */
 const FORMER_LEADER_MS = 500;
 
 /**
- * How long a just-lost leader is skipped, unless another server names it. Applies only if a server in this process can
- * tell who leads.
+ * How long the leader whose link has just ended is skipped, unless another server redirects to it. Applies only if this
+ * process has a coordination server, which can be asked for the leader.
  */
 const SKIPPED_MS = 3_000;
 
@@ -81,7 +84,10 @@ function noteAnswer(link: Link, server: Address, message: ToSlave): void {
 
 export interface ControlOptions {
   readonly servers: readonly Address[];
-  /** The server in the same process. It is asked first who leads, since a sick one may keep a slave waiting. */
+  /**
+   * The coordination server in this process. It is asked first for the leader, since a faulty remote server may be slow
+   * to answer.
+   */
   readonly home?: Address | undefined;
   readonly secret: ClusterSecret | undefined;
   readonly events: ControlEvents;
@@ -110,7 +116,7 @@ export class ControlLink {
   #dials = 0;
   /** The servers that could not be dialled since a link was last opened. */
   readonly #unreached = new Set<Address>();
-  /** The server that leads, as another one has told us. */
+  /** The leader's address, from another server's redirect. */
   #leader: Address | undefined;
   /** The server to try next, unless the leader is known. */
   #first: Address | undefined;
@@ -170,9 +176,9 @@ export class ControlLink {
     if (this.#isRegistered) this.register();
   }
 
-  /** This server refuses the slave for now. Another one may accept it, or the same one later. */
+  /** Handles a temporary refusal by closing the link and dialling again. */
   retry(why: string): void {
-    // The log may have said already that the slave waits, but not for this reason.
+    // Log the warning again if the reason has changed.
     if (why !== this.#refusal) this.#isWaitTold = false;
     this.#refusal = why;
     this.#sayWait(why);
@@ -180,8 +186,8 @@ export class ControlLink {
   }
 
   /**
-   * Tries another server if the current one has been silent for a failure timeout. `answeredAt` is its last answer to a
-   * heartbeat. If it has never answered, nothing is done, since heartbeats may simply be unable to reach it.
+   * Tries another server if the current server has been silent for a failure timeout. `answeredAt` is when it last
+   * answered a heartbeat. A server that has never answered is kept, since heartbeats may simply be unable to reach it.
    */
   lookElsewhere(answeredAt: Instant, failureTimeoutMs: number): void {
     const isAnswering = answeredAt > this.#registeredAt;
@@ -203,8 +209,8 @@ export class ControlLink {
     this.#dials += 1;
     const hasTime = this.#dials > this.#shortDials;
     const timeoutMs = hasTime ? DIAL_MS_MAX : DIAL_MS_SHORT;
-    // Keep the handshake short, since a frozen server also accepts connections. But a starved server needs time, or it
-    // would only start over.
+    // Use a short handshake timeout at first, since a frozen server also accepts connections. But a CPU-starved server
+    // needs the long timeout, or its handshakes would keep restarting.
     const handshakeMs = hasTime || slackMs() > 0 ? HANDSHAKE_MS_MAX : undefined;
     return dialLink({ ...server, timeoutMs, handshakeMs, secret: this.#secret, handler });
   }
@@ -257,7 +263,7 @@ export class ControlLink {
     this.#events.closed();
   }
 
-  /** The coordination server may stop together with this slave, which is no reason for a warning. */
+  /** Suppresses the warning about a lost link, since the coordination server may stop together with this slave. */
   expectEnd(): void {
     this.#isWaitTold = true;
   }
@@ -371,7 +377,7 @@ export class ControlLink {
     if (!this.isLeaderInReach) this.#events.unreachable();
     // A redirect to the leader needs no warning.
     if (this.#leader === undefined) this.#sayWait(why);
-    // Clients may wait for a failover, and that waits for this slave to find the next leader.
+    // Redial at once: clients may be waiting for a failover, which needs this slave to find the new leader.
     if (this.#dials > 0 && this.#dials < this.#shortDials) this.#dial();
     else this.#redial.later();
   }

@@ -1,16 +1,16 @@
 /**
- * Watches how much space is left on the disk of a directory, and says when it gets too little.
+ * Watches the free space on a directory's disk, and reports when it is low.
  *
- *     free  ──────╲                    ╱────    enough again: above the reserve and a quarter
+ *     free  ──────╲                    ╱────    enough again: above 1.25 times the reserve
  *     reserve ─ ─ ─╲─ ─ ─ ─ ─ ─ ─ ─ ─ ╱─ ─ ─
  *                   ╲________________╱          low: below the reserve
  *
  * The store's file never shrinks, but its unused pages are reused, so they count as free. The WAL cannot use those
  * pages, so half the reserve must be free on the disk itself.
  *
- * The slave decides what follows from `low` (NOSPACE, no learner). The reserve is there so that everything already
- * accepted can be finished: the store's journal, and the transaction that copies its backlog into the tree, need up to
- * some 100 MiB. Errors of the file system are reported, too. While the disk has not answered, it is not asked again.
+ * While space is low, the slave answers NOSPACE and takes on no new replicas; that is decided elsewhere. The reserve
+ * lets accepted writes finish: the WAL, and the transaction that writes pending data to the B-tree, need up to about
+ * 100 MiB. File system errors are reported, too. Only one `statfs` call is in flight at a time.
  */
 import { statfs } from 'node:fs';
 
@@ -41,7 +41,7 @@ const RESERVE_SHARE = 0.01;
 const RESERVE_BYTES_MIN = 128 * MIB;
 const RESERVE_BYTES_MAX = 1_024 * MIB;
 
-/** There is enough space again only with a quarter more than the reserve. Otherwise a disk at the edge would flap. */
+/** Hysteresis: space stops counting as low only at this multiple of the reserve, so that the state does not flap. */
 const RECOVERED_SHARE = 1.25;
 
 /** The fraction of the reserve that must be free on the disk itself. */

@@ -1,4 +1,6 @@
-/** Going back to a version that keeps the log in LMDB (`storage/lmdb/io/earlier-layout.ts`). */
+/**
+ * Converts a data directory for an earlier version that keeps the log in LMDB (`storage/lmdb/io/earlier-layout.ts`).
+ */
 import { existsSync } from 'node:fs';
 
 import type { SlaveConfig } from '../../common/config/schema.ts';

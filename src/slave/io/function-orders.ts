@@ -1,19 +1,19 @@
-/** Passes changes of the libraries of functions, and of `maxmemory`, on to the coordination server, and waits for its answers. */
+/** Forwards changes of function libraries and of `maxmemory` to the coordination server, and awaits its answers. */
 import { CONTROL_TEXT_MAX } from '../../common/message/control-codec.ts';
 import type { FromSlave, ToSlave } from '../../common/message/control.ts';
 import { LEADER_SILENT } from '../../common/message/order-errors.ts';
 import type { MaxmemoryChange } from '../../common/maxmemory.ts';
 import { LIBRARIES_BYTES_MAX, type LibrariesChange } from '../../redis/scripting/libraries.ts';
 
-/** Longer than the coordination server waits for all others to confirm a change. */
+/** The timeout for an answer. It exceeds the time that the coordination server waits for all servers to confirm. */
 const ANSWER_MS_MAX = 10_000;
 
 /** The maximum number of pending changes. Each client has at most one. */
 const ORDERS_MAX = 64;
 
 /**
- * The longest text of a control message. In JSON, only a library's control characters expand to more than two
- * characters.
+ * The maximum length of a change as JSON, which must fit in a control message. Valid libraries normally fit, since JSON
+ * escaping at most doubles any character other than a control character.
  */
 const CHANGE_LENGTH_MAX = 4 * LIBRARIES_BYTES_MAX;
 
@@ -70,7 +70,7 @@ export class FunctionOrders {
     this.#open.get(number)?.answer(refusal);
   }
 
-  /** The link on which the answers would come has closed. */
+  /** Fails all pending changes, because the link to the coordination server has closed. */
   closed(): void {
     for (const { kind, answer } of this.#open.values()) answer(unanswered(kind));
   }

@@ -1,18 +1,18 @@
 /**
- * What a slave's main loop and its heartbeat worker tell each other through shared memory. So the worker can read while
- * the main loop is busy or stuck, and neither wakes the other up.
+ * Counters in memory shared between a slave's main loop and its heartbeat worker. The worker can read them while the
+ * main loop is busy or stuck, and neither thread wakes the other.
  *
- * The main loop writes all fields but `answeredAt` and `busyAt`, which are the worker's. Each field is read and written as a
- * whole (Atomics on 64 bits), but a heartbeat may carry one field from before a step of the main loop and another from after
- * it. Behind the fields lie the cells of `common/progress.ts`.
+ * The worker writes `answeredAt` and `busyAt`; the main loop writes all other fields. Each field is atomic (64 bits),
+ * but the fields of one heartbeat need not be from the same moment. The cells of `common/progress.ts` follow the
+ * fields.
  */
 import { PROGRESS_CELLS } from '../../common/progress.ts';
 
-/** What the main loop says about itself. */
+/** The main loop's access to the counters. */
 export interface HeartbeatCounters {
-  /** The main loop has turned once more. */
+  /** Counts one iteration of the main loop. */
   turn(): void;
-  /** The main loop's timer has run, and is due again in this time. */
+  /** Records that the main loop's timer is next due in `inMs`. */
   expectTimer(inMs: number): void;
   setLoopLagMs(lagMs: number): void;
   setCommitHung(isHung: boolean): void;
@@ -74,7 +74,7 @@ export function countersIn(memory: SharedArrayBuffer): HeartbeatCounters {
   };
 }
 
-/** A heartbeat has just been answered, or the main loop was just found busy. */
+/** Stores the current time in `field`. */
 export function noteNow(memory: SharedArrayBuffer, field: 'answeredAt' | 'busyAt'): void {
   Atomics.store(new BigInt64Array(memory), FIELD[field], process.hrtime.bigint());
 }

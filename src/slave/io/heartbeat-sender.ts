@@ -5,9 +5,9 @@
  *         └────── identity, target, unheard ──────────────────────►  │
  *         ◄────── "unknown" ─────────────────────────────────────────┘
  *
- * A timer of the main loop raises a counter once for each heartbeat. So an idle loop counts as alive, and a stuck one
- * is noticed. The same timer measures how late the loop is, and serves for everything else that the slave must look
- * after this often: each time an idle process wakes up costs more than the work that it does then.
+ * A timer on the main loop increments a counter once per heartbeat. So an idle loop counts as alive, and a stuck loop
+ * is noticed. The timer also measures event-loop lag, and drives the slave's other checks of this frequency, because
+ * waking an idle process costs more than those checks do.
  */
 import { Worker } from 'node:worker_threads';
 
@@ -39,7 +39,7 @@ export interface SenderOptions {
 }
 
 export interface HeartbeatSender {
-  /** What the next heartbeats say. The sender itself counts the turns of the loop and measures its lag. */
+  /** The values for the next heartbeats. The sender itself updates the loop counter and the lag. */
   readonly counters: HeartbeatCounters;
   /** Resolves when the worker runs, which on a busy machine may take longer than a failure timeout. */
   readonly started: Promise<void>;

@@ -1,11 +1,11 @@
 /**
  * Heartbeat worker: a thread of its own for heartbeats, so that a slave with a busy main loop is not taken for dead.
  *
- * At each interval it reads the shared counters, and sends one datagram to its present target. It must never import
- * anything of the storage: a native library that hangs in one thread would silence this one, too. Whether the main loop
- * is alive is shown by a counter that rises when the loop turns, or is found at work (`control/watchdog.ts`).
+ * At each interval the worker reads the shared counters, and sends one datagram. It must never import storage code: a
+ * native library that hangs in another thread would block this thread, too. The main loop's liveness is shown by a
+ * counter, which rises when the loop iterates or makes progress on long work (`control/watchdog.ts`).
  *
- * It sends nothing before it has been told who sends and to whom.
+ * Nothing is sent until the worker has both an identity and a target.
  */
 import type { Socket } from 'node:dgram';
 import { lookup } from 'node:dns';
@@ -24,7 +24,7 @@ import { decodeHeartbeatAnswer, encodeHeartbeat } from '../../common/wire/datagr
 import { type Usage, Watchdog } from '../control/watchdog.ts';
 import { noteNow, progressCellsIn, readCounters, timerLateMs } from './heartbeat-counters.ts';
 
-/** Who sends: what the slave is registered as. */
+/** The identity under which the slave is registered. */
 export interface HeartbeatIdentity {
   readonly clusterId: string;
   readonly slave: SlaveId;
@@ -56,14 +56,14 @@ export type ToWorker =
 /** `unknown`: the server does not know this slave. Any other answer is only noted in the shared memory. */
 export type FromWorker = 'started' | 'unknown';
 
-/** The way to a coordination server, once its name is resolved. */
+/** The socket and resolved address for reaching a coordination server. */
 interface Route {
   readonly socket: Socket;
   readonly address: string;
   readonly port: number;
 }
 
-/** The most heartbeats that wait for the system to take them. Old ones are worth nothing, so few are kept. */
+/** The maximum number of heartbeats in the socket's send queue. It is small, since old heartbeats are useless. */
 const BEATS_WAITING_MAX = 8;
 
 const main = parentPort;
@@ -170,7 +170,7 @@ function resolve(wanted: Address): void {
 
 function openSocket(target: string, family: number): Socket {
   const socket = openUdp(family);
-  // Otherwise a server that listens only on loopback would have one port that other machines can reach.
+  // Bind to loopback, or a loopback-only server would expose this port to other hosts.
   if (target === '::1' || target.startsWith('127.'))
     socket.bind({ address: family === 6 ? target : '127.0.0.1' });
   socket.on('message', (bytes) => {

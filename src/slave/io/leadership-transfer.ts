@@ -1,15 +1,15 @@
 /**
  * Graceful shutdown: a slave that is to stop asks to be drained, and waits for that for a limited time.
  *
- *     stop ─► ask ─► drained ─► end         nothing is left to heal
- *                └─► refused, out of time, or nobody there to ask ─► end, and the ring heals as after a death
+ *     stop ─► ask ─► drained ─► end         no replica needs rebuilding
+ *                └─► refused, timed out, or no server reachable ─► end; the cluster recovers as after a crash
  *
- * Clients are served meanwhile, and the server that leads may change. This file only waits, and decides nothing.
+ * Clients are served meanwhile, and the coordination leader may change. This file only waits, and decides nothing.
  */
 import type { Log } from '../../common/io/log.ts';
 
 export interface LeadershipTransferOptions {
-  /** The longest time to wait, in ms; 0: do not ask at all. */
+  /** The longest time to wait for the drain. With 0, no drain is requested. */
   readonly boundMs: number;
   readonly ask: () => void;
   /** Whether there is a coordination server to ask. */
@@ -26,7 +26,7 @@ export class LeadershipTransfer {
     this.#options = options;
   }
 
-  /** Returns whether everything was handed over. */
+  /** Requests the drain and waits for it. Returns whether all data was handed over. */
   async finish(): Promise<boolean> {
     const { boundMs, ask, mayAsk, log } = this.#options;
     if (this.#isDrained || boundMs === 0 || !mayAsk()) return this.#isDrained;
@@ -34,7 +34,7 @@ export class LeadershipTransfer {
     await new Promise<void>((resolve) => {
       const timer = setTimeout(() => this.#giveUp(`the drain took longer than ${boundMs} ms`), boundMs);
       this.#settle = () => {
-        // From here on the link may close. That is a part of the end, and needs no warning.
+        // Disable `#giveUp`: from now on a closing link is part of the shutdown, and needs no warning.
         this.#settle = undefined;
         clearTimeout(timer);
         resolve();
@@ -54,7 +54,7 @@ export class LeadershipTransfer {
     this.#giveUp(why);
   }
 
-  /** No coordination server can be reached, and without one nothing is handed over. */
+  /** Gives up the drain, because no coordination server can be reached. */
   alone(): void {
     this.#giveUp('the coordination server cannot be reached');
   }

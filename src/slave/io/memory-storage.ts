@@ -1,7 +1,7 @@
 /**
  * `--storage memory`: stores in memory, which act like a disk that is never slow.
  *
- * All commits of a turn are completed on the next one, in order. Nothing survives the process.
+ * The commits of one event-loop turn complete in the next turn, in order. Nothing survives the process.
  */
 import type { DurableStore } from '../../storage/io/durable-store.ts';
 import { createMemoryStore } from '../../storage/memory/memory-store.ts';

@@ -1,5 +1,5 @@
 /**
- * Whether others can reach this slave at the address that it will tell them. This is checked before it starts.
+ * Checks at startup that other servers can reach this slave at its advertised address.
  *
  * A slave that joins a cluster of several machines as 127.0.0.1 would be given partitions that nobody else can reach.
  * So a slave that advertises a loopback address needs a coordination server at a loopback address. Names are looked up.
@@ -21,10 +21,10 @@ export interface Network {
   ownAddressTowards(address: Address): Promise<string | undefined>;
 }
 
-/** A name that takes longer than this to look up counts as one without an address. */
+/** A name whose lookup takes longer than this is treated as unresolvable. */
 const LOOKUP_MS_MAX = 2_000;
 
-/** The real network. Connecting a UDP socket tells the address that it is sent from, and sends nothing. */
+/** The real network. Connecting a UDP socket reveals its source address, without sending anything. */
 const system: Network = {
   addressOf: (host) =>
     Promise.race([
@@ -51,7 +51,8 @@ export async function unreachableComplaint(
   network = system,
 ): Promise<string | undefined> {
   const { host, advertise, coordination } = config;
-  // Others look up an advertised name themselves. But if this slave also listens at that name, its address here counts.
+  // Other hosts resolve an advertised name themselves, so the local result matters only if the slave also binds to that
+  // name.
   const told = advertise === host && !isLoopback(host) ? await network.addressOf(host) : advertise;
   if (told === undefined || !isLoopback(told)) return undefined;
   for (const server of coordination) {

@@ -1,8 +1,9 @@
 /**
- * The slave's pulse: the heartbeats to the coordination server that it is registered with, and what they say.
+ * Manages the heartbeats that a slave sends to its coordination server, and their contents.
  *
- * It begins with the first registration. It goes on when the control link is gone, because the slave is still alive.
- * The worker runs before the slave registers, since its start takes longer than a failure timeout on a busy machine.
+ * Heartbeats begin with the first registration, and continue if the control link closes, because the slave is still
+ * alive. The worker thread is started before the slave registers, since on a busy host that takes longer than a failure
+ * timeout.
  */
 import type { Address } from '../../common/address.ts';
 import { SCRIPT_TIME_LIMIT_MS_MAX } from '../../common/busy.ts';
@@ -25,7 +26,7 @@ export interface PulseOptions {
   readonly onFailure: (error: Error) => void;
 }
 
-/** The slave, and its present start. */
+/** Identifies the slave, and the current run of its process. */
 interface Sender {
   readonly self: Member;
   readonly nonce: string;
@@ -40,12 +41,14 @@ export interface PulseFacts {
 }
 
 /**
- * Watchdog checks per heartbeat with elections. Members must learn that their owner is busy before its leases expire.
+ * The number of watchdog checks per heartbeat if replicas elect their owner (`raft`). They must learn that the owner is
+ * busy before its leases expire.
  */
 const LOOKS_FOR_ELECTIONS = 4;
 
 /**
- * The time that a turn gets beyond the script limit, for unbounded work such as a command on many millions of elements.
+ * How long an event-loop turn may run beyond the script time limit, for unbounded work such as a command on many
+ * millions of elements.
  */
 const TURN_MS_BESIDE = 25_000;
 
@@ -79,7 +82,7 @@ export class Pulse {
     await this.#sender?.started;
   }
 
-  /** The store is open. The time that this took does not count as silence of the coordination server. */
+  /** Call once the store is open, so that the time spent opening it does not count as silence of the server. */
   begin(): void {
     this.#registeredAt = now();
   }
@@ -90,7 +93,7 @@ export class Pulse {
     return agoMs === Infinity ? this.#registeredAt : later(this.#registeredAt, after(now(), -agoMs));
   }
 
-  /** Adds what the state machine cannot measure. */
+  /** Adds to a health report what the state machine cannot measure: loop lag, and unanswered heartbeats. */
   completed(report: HealthReport): HealthReport {
     const isUnanswered = now() > after(this.answeredAt, UNANSWERED_TIMEOUTS * this.#failureTimeoutMs);
     return { isUnanswered, lagMs: this.#loopDelay.take(report.links.length > 0), ...report };

@@ -1,4 +1,4 @@
-/** A slave as the program that runs it sees it. */
+/** The interface between a slave and the program that runs it. */
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
 import type { Ending, Running } from '../../common/io/process.ts';
@@ -20,13 +20,13 @@ export interface SlaveOptions {
   readonly saving?: Saving;
   /** Whether it is known that the cluster has no other slave. */
   readonly isOnlyMachine?: boolean;
-  /** Whether a new cluster must keep its clients out, since the files of a Redis are to be loaded. */
+  /** Whether Redis data files are to be loaded, so that a new cluster must not serve clients yet. */
   readonly expectsDump?: boolean;
   /** The address of the coordination server in this process, if there is a list of servers. */
   readonly home?: Address | undefined;
 }
 
-/** What the saving of dumps needs of a slave. */
+/** The slave's interface for the code that saves dumps. */
 export interface ForDumps {
   readonly storeId: string;
   /** A count that grows with every change of the cluster's data (`change-count.ts`). */
@@ -44,7 +44,7 @@ export interface RunningSlave extends Running {
   readonly clients: Pick<Dispatcher<never>, 'settings' | 'accounts' | 'dataset'> & {
     readonly server: RespServer;
     readonly forDumps: ForDumps;
-    /** Redis' `proto-max-bulk-len`, for strings that grow here. */
+    /** Sets the maximum size to which commands may grow a string (Redis' `proto-max-bulk-len`). */
     readonly limitStrings: (bytesMax: number) => void;
   };
   readonly figures: OwnFigures | undefined;
@@ -53,7 +53,7 @@ export interface RunningSlave extends Running {
   /** Asks that the partitions continue without this slave, which keeps its data and serves clients meanwhile. */
   stepDown(): void;
   readonly hasSteppedDown: boolean;
-  /** Takes no more commands of clients. Resolves when those that it has taken are answered. */
+  /** Stops accepting client commands. Resolves when the accepted commands are answered. */
   dismissClients(): Promise<void>;
   /** Like `stop`, but without a drain. The cluster is notified only if this slave has stepped down. */
   close(): Promise<void>;

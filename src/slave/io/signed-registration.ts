@@ -1,4 +1,4 @@
-/** The registration of a slave's process: the state machine's part, with its store, ports and program, and signed. */
+/** Builds and signs a slave's registration message, from its state, store identity, ports and program version. */
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import type { Prove } from '../../common/io/store-key.ts';
 import { registrationClaim } from '../../common/message/claims.ts';

@@ -1,4 +1,4 @@
-/** What INFO says about a slave, besides what it says about every process. */
+/** The INFO sections that are specific to a slave. */
 import { evictionSections, type InfoSection, keyspaceSection } from '../../redis/session/info/info.ts';
 import { IS_MASTER } from '../../redis/session/info/merged-info.ts';
 import { wallNow } from '../../common/io/clock.ts';
@@ -7,7 +7,7 @@ import { replicasOf, type State } from '../state.ts';
 import { leftoverRecordsOf } from '../replication/leftovers.ts';
 import type { Replica } from '../replication/replica.ts';
 
-/** What the client server knows. */
+/** The figures that come from `ClientServer`. */
 export interface ClientFigures {
   /** Commands that are not answered yet. */
   readonly pending: number;
@@ -49,8 +49,8 @@ export class SlaveInfo {
   }
 
   /**
-   * The sections for a cluster that acts as one Redis. A follower counts its own replica, as a fallback while the
-   * master is silent.
+   * The sections for a cluster that acts as one Redis. A follower reports the key counts of its own replica, as a
+   * fallback for when the master does not respond.
    */
   get ofOneRedis(): readonly InfoSection[] {
     const { replicas, view, config } = this.#state;

@@ -1,4 +1,4 @@
-/** Starts a slave: opens its directory, recovers what is there, and gives that to its process (`slave-process.ts`). */
+/** Starts a slave: opens its data directory, recovers its state, and creates the `SlaveProcess`. */
 import { randomBytes } from 'node:crypto';
 
 import { secretIn } from '../../common/io/cluster-secret.ts';
@@ -16,7 +16,8 @@ import { type Opening, openOrReplace } from './store/store-opening.ts';
 const NONCE_BYTES = 12;
 
 /**
- * Resolves when the slave listens and has begun to look for a coordination server. Rejects with a message for a person.
+ * Resolves when the slave is listening and has begun to look for a coordination server. Rejects with a message for the
+ * operator.
  */
 export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
   const { config, log, ending } = options;

@@ -1,11 +1,11 @@
 /**
- * Whom a data directory belongs to, how often it has been started, and whether it may be used at all.
+ * The identity of a data directory: which slave and cluster it belongs to, its start count, and whether it is usable.
  *
  *     i │ sealed { format, store id, its key, cluster id, slave, boots, kernel boot }       FAILED: a file beside the data
  *
- * A store gets its id once, when it is empty, and counts its starts. So the cluster can tell a slave that returns from
- * a stranger, and from an old copy that was put back (I1, I2). After a disk error the data is set aside (I3, I15).
- * The mark for that outlives the process that met the error. Lack of space is not such an error.
+ * A store gets its id once, when it is empty, and counts its starts. So the cluster can tell a returning slave from a
+ * new one, and from an old copy that was restored (I1, I2). After a disk error other than lack of space, the FAILED
+ * file is written, so that the next start sets the data aside (I3, I15).
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,7 +32,7 @@ import { seedMemtables } from '../tables/memtable.ts';
 import { syncDirectory } from '../../storage/io/node-files.ts';
 
 export interface Identity {
-  /** The feature version of the store's cluster. Undefined in stores that predate formats. */
+  /** The feature version of the store's cluster. Undefined in stores written before this field existed. */
   readonly format?: number | undefined;
   readonly store: StoreId;
   /** The private key of which the store's id is the fingerprint. Undefined in stores of earlier versions. */
@@ -99,7 +99,7 @@ export function checkNotFailed(dir: string): void {
 export const lackedSpace = (error: Error): boolean =>
   error instanceof StoreFailure && error.reason === 'no-space';
 
-/** What the operator reads when a store has failed. */
+/** The error message for the operator when a store has failed. */
 export function failureLine({ config: { dir }, isOnlyMachine }: SlaveOptions, error: Error): string {
   if (lackedSpace(error)) {
     return (
@@ -158,8 +158,8 @@ export async function takeIdentity(
     kernelBoot,
   };
   writeIdentity(store, identity);
-  // Flush even with `--durability os`: the journal must never know a count that the store could lose in a power failure
-  // (I2).
+  // Flush even with `--durability os`: the coordination server must never record a start count that the store could
+  // lose in a power failure (I2).
   await store.flush();
   const isSameKernelBoot = before === undefined || (kernelBoot !== '' && before.kernelBoot === kernelBoot);
   return { identity, isSameKernelBoot };

@@ -1,4 +1,4 @@
-/** Collects what a slave reports of its process (`common/message/usage.ts`). Everything is counted elsewhere. */
+/** Gathers a slave's usage statistics for its reports (`common/message/usage.ts`). The counting is done elsewhere. */
 import { now, wallNow } from '../../common/io/clock.ts';
 import type { KeptNames } from '../../common/io/kept-names.ts';
 import type { Log } from '../../common/io/log.ts';

@@ -1,5 +1,5 @@
 /**
- * The replication backlog: committed entries that have left the logs in memory, kept in files for a replica that is away (G6).
+ * The replication backlog: committed entries trimmed from the in-memory logs, kept in files for an absent replica (G6).
  *
  *     backlog.1          backlog.2          memory
  *     │ p0 │ p1 │ p0 │   │ p1 │ p0 │   ─►   the log of p0, the log of p1
@@ -19,9 +19,9 @@ import { type Position, samePosition, START } from './position.ts';
 
 /** File access for the backlog. No method throws on a disk error. */
 export interface BacklogFiles {
-  /** Whether the disk has more space than writes need. */
+  /** Whether the disk has space for the backlog, beyond what is reserved for clients' writes. */
   hasRoom(): boolean;
-  /** Returns whether all was written. */
+  /** Returns whether all pieces were written. */
   write(file: number, position: number, pieces: readonly Buffer[]): boolean;
   read(file: number, position: number, length: number): Buffer | undefined;
   remove(file: number): void;
@@ -32,7 +32,7 @@ export interface Logged {
   readonly log: PartitionLog;
 }
 
-/** Entries of one partition that lie together. */
+/** Consecutive entries of one partition, stored contiguously in one file. */
 interface Chunk {
   /** The sequence number before the chunk's first entry. */
   readonly after: number;
@@ -114,7 +114,7 @@ export class Backlog {
     return pieces;
   }
 
-  /** Deletes what is beyond the bound, and one more file if the disk is short of space. */
+  /** Deletes the oldest files until the backlog fits in `bytesMax`. If disk space is short, deletes at least one. */
   trim(bytesMax: number): void {
     if (this.#files.length > 0 && !this.#disk.hasRoom()) this.#dropOldest();
     while (this.bytes > bytesMax || this.#files.length > FILES) this.#dropOldest();

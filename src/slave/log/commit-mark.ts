@@ -1,5 +1,6 @@
 /**
- * The commit mark: how far each log was known to be committed, as a small record in the store of the log (N6).
+ * The commit mark: a small record in the WAL store that says how far each partition's log is known to be committed
+ * (N6).
  *
  * Without the mark, a killed slave would know only its last checkpoint to be committed. The mark piggybacks on other
  * commits, and no write waits for it. It names entries by epoch and sequence number, so it stays valid however the logs
@@ -12,7 +13,9 @@ import { after, type Instant, LONG_AGO } from '../../common/time.ts';
 import type { Position } from './position.ts';
 import { COMMIT_MARK_KEY } from './store-layout.ts';
 
-/** The pause between two marks. It grows with their size, so that they take no more than some 20 KB a second. */
+/**
+ * The minimum interval between marks. It grows with a mark's size, so that marks write at most about 20 KB a second.
+ */
 const PAUSE_MS = 100;
 const PAUSE_MS_PER_ROW = 1;
 
@@ -32,7 +35,7 @@ export class CommitMarks {
     return now >= this.#dueAt;
   }
 
-  /** Whether more is committed than the last mark and the checkpoints say. */
+  /** Whether any partition has committed entries beyond both its checkpoint and the last mark. */
   isBehind(members: readonly Marked[]): boolean {
     return members.some(
       (member) => isAhead(member) && member.table.applied.seq !== this.#marked.get(member.partition),
@@ -59,6 +62,6 @@ const rowOf = ({ partition, table: { applied } }: Marked): Row => [partition, ap
  */
 export function readCommitMark(store: Pick<OrderedStore, 'get'>): ReadonlyMap<Partition, Position> {
   const bytes = store.get(COMMIT_MARK_KEY);
-  const rows = bytes === undefined ? [] : (unseal(bytes, 'the commit mark') as readonly Row[]); // Written above.
+  const rows = bytes === undefined ? [] : (unseal(bytes, 'the commit mark') as readonly Row[]); // Written by `add`.
   return new Map(rows.map(([partition, epoch, seq]) => [partition, { epoch, seq }]));
 }

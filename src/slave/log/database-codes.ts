@@ -1,6 +1,6 @@
 /**
- * The codes of databases in the log and in the store. They are compatible with the format that had only 256 databases,
- * so the higher databases come after the hidden ones.
+ * Maps database numbers to the codes used in the log and the store. The codes stay compatible with the format that had
+ * only 256 databases, so databases from 256 on come after the internal (hidden) databases.
  *
  *     0 … 255 │ pages │ abandoned │ field notes of 0 … 255 │ marks │ swaps │ 256 … 16,383 │ their field notes │ indexes
  *
@@ -16,7 +16,7 @@ import {
   INDEXES,
 } from '../../common/ids.ts';
 
-/** Runs of databases, in the order of their codes. */
+/** Ranges of database numbers, in the order of their codes. */
 const RUNS = [
   { from: 0, to: FEW },
   { from: PAGES, to: FIELD_NOTES + FEW },

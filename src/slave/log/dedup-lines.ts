@@ -1,25 +1,25 @@
 /**
- * Entries of the dedup table as bytes, in a log entry, in a table's sum and in a snapshot. What they mean is in
- * `dedup-table.ts`.
+ * The binary encoding of dedup entries, which record a gateway's completed writes so that retries are idempotent
+ * (`dedup-table.ts`). It is used in log entries, checkpoint records and snapshots.
  *
  *     entry     8 bytes: the writer │ u48 start │ u48 done │ u16 answers │ answer …
- *     answer    u48 number │ u16 length │ RESP2      length 65,535: it was too long to keep
- *                                                           65,534: it is forgotten, with all before it
- *                                                           65,533: it is long, and a u32 length follows (from feature version 4 on)
+ *     answer    u48 number │ u16 length │ RESP2      length 65,535: the answer was too long to keep
+ *                                                           65,534: this and all earlier answers were dropped
+ *                                                           65,533: a u32 length follows (from feature version 4 on)
  *                                                                0: OK
  */
 import type { Brand } from '../../common/ids.ts';
 import { copyOfPart, putBytes, putText } from '../../common/util/short-copy.ts';
 import { writeU48 } from '../../common/util/u48.ts';
 
-/** The first eight bytes of the id of a gateway's directory, one character per byte. */
+/** The first eight bytes of a gateway's store id, one character per byte. */
 export type WriterId = Brand<string, 'WriterId'>;
 
 /** A dedup entry, or what has changed in it. */
 export interface Lines {
   readonly writer: WriterId;
   readonly start: number;
-  /** All writes up to this number are done, or will never be. */
+  /** Every write up to this sequence number has either been executed, or never will be. */
   readonly done: number;
   /** The numbers of the writes whose answer was not OK. */
   readonly numbers: readonly number[];
@@ -31,7 +31,7 @@ export const ID_BYTES = 8;
 export const HEAD_BYTES = ID_BYTES + 6 + 6 + 2;
 const ANSWER_HEAD_BYTES = 6 + 2;
 
-/** The longest answer whose length has 16 bits. */
+/** The longest answer that can use the 16-bit length field. */
 export const SHORT_LENGTH_MAX = 0xfffc;
 const LONG_MARK = 0xfffd;
 const LONG_LENGTH_BYTES = 4;
@@ -125,7 +125,7 @@ export function answerAt(buffer: Buffer, at: number): Buffer {
   return isMost ? buffer.subarray(from, to) : copyOfPart(buffer, from, to);
 }
 
-/** Whether these bytes are dedup entries and nothing else. So they can be read without further checks. */
+/** Whether the byte range consists of well-formed dedup entries, so that it can be read without further checks. */
 export function areDedupEntries(buffer: Buffer, from: number, to: number): boolean {
   let at = from;
   while (at < to) {

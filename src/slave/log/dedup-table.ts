@@ -1,9 +1,9 @@
 /**
- * The dedup table and reply cache: which idempotent (numbered) writes a partition has done, and what they were answered, in
- * a dedup entry for each writer.
+ * The dedup table and reply cache, which make retries idempotent. For each writer (a gateway or client that numbers its
+ * writes), a partition keeps a dedup entry with the completed writes and their replies.
  *
  *     gateway   write 7 ──►            the link breaks            write 7 again ──►
- *     dedup entry         7 is done: OK                                             OK, and nothing is done (E2)
+ *     dedup entry         7 is done: OK                                             OK, not run again (E2)
  *
  * So a writer sends a write again until it knows the outcome, and the write still takes effect once. A dedup entry is a
  * part of the partition's state. Each log entry says how the dedup entries change with it (E3), and they are stored and
@@ -13,9 +13,9 @@
  * client, so the client's dedup entry holds only the last write. Clients' start numbers are higher than any gateway's.
  *
  * The answer to `GETDEL` is all that is left of the value. Such answers are also kept in the gateway's *reply cache*
- * until the gateway confirms them (`PIAZZA HEARD`, E10). The reply cache is one more dedup entry. To drop answers, it
- * gets a new start that holds only the remaining ones. So all replicas drop them at the same log entry, even slaves of
- * the previous version.
+ * until the gateway confirms them (`PIAZZA HEARD`, E10). The reply cache is stored as an extra dedup entry. To drop
+ * answers, that entry is rewritten under a higher start number with only the remaining answers. So all replicas drop
+ * them at the same log entry, even slaves of the previous version.
  *
  *     GETDEL 7, 8, 9     reply cache, start 1   7: "a"   8: "b"   9: "c"
  *     HEARD 8            reply cache, start 2   9: "c"
@@ -51,7 +51,7 @@ import {
   type WriterId,
 } from './dedup-lines.ts';
 
-/** How a write is recognised when it comes again. */
+/** Identifies a write, so that a retry is recognised. */
 export interface Once {
   readonly writer: WriterId;
   /** The start (incarnation) of the writer that sent the write. */
@@ -80,8 +80,9 @@ interface DedupEntry extends Lines {
 }
 
 /**
- * The limit on kept answers of up to 64 KiB that hold removed data, per gateway and for all clients together. The same
- * amount of log may be in flight to the replicas, and a gateway confirms its answers after a quarter of it.
+ * The limit on cached answers (of up to 64 KiB each) that hold removed data, such as that of `GETDEL`. It applies per
+ * gateway, and to all clients together. It equals the limit on unacknowledged log bytes, and a gateway confirms its
+ * answers at a quarter of this size.
  */
 const KEPT_BYTES_MAX = 16 << 20;
 
@@ -102,10 +103,10 @@ export const nothingKept = (): Kept => ({ clients: 0, replyCaches: 0, longClient
 /** The fixed overhead of a kept answer. It also keeps the number of answers in a reply cache within 16 bits. */
 const ANSWER_COST = 300;
 
-/** There is one dedup entry for each gateway: the coordination server's and, in some clusters, each slave's. */
+/** The maximum number of gateways with a dedup entry. In some clusters every slave runs a gateway. */
 const GATEWAYS_MAX = 2_048;
 
-/** With more dedup entries than this, a partition takes no numbered writes of further clients. */
+/** Once a partition has this many dedup entries, it refuses numbered writes from new clients. */
 const DEDUP_ENTRIES_MAX = 10_000;
 
 /** The lowest start number of a client. */
@@ -135,8 +136,8 @@ const replyCacheOf = (writer: WriterId): WriterId =>
   (String.fromCharCode(writer.charCodeAt(0) ^ 0xff) + writer.slice(1)) as WriterId; // Eight bytes, too.
 
 /**
- * The writer for replies to a gateway's blocked clients. They are numbered and cached like the writes of another
- * gateway (W13).
+ * The writer identity under which replies to a gateway's blocked clients are numbered and cached, as if they were the
+ * writes of a separate gateway (W13).
  */
 export const deliveriesOf = ({
   writer,
@@ -149,10 +150,10 @@ export const deliveriesOf = ({
 
 const NO_LIST_BYTES = encodeReply(NO_LIST, 2);
 
-/** The write was done, but nobody knows its answer any more. */
+/** The reply to the retry of a completed write whose answer is no longer cached. */
 export const LOST = uncertain('answer-lost');
 
-/** What becomes of a write: it is `new`, or must be `refused`, or was `done` and `answer` says what it was told. */
+/** How to treat a numbered write: run it (`new`), refuse it, or repeat its earlier `answer` (`done`). */
 export type Verdict =
   { readonly kind: 'new' | 'refused' } | { readonly kind: 'done'; readonly answer: Reply };
 
@@ -187,8 +188,9 @@ export class DedupTable {
   }
 
   /**
-   * Records the answer to an evaluated write. It goes into the next log entry, with the write's effects. `isTaken`
-   * means that the answer holds data that the write removed, and that there is room to keep it, however long it is.
+   * Records the answer to an evaluated write, to be logged with the write's effects in the next entry. `isTaken` means
+   * that the answer holds data that the write removed, and must be kept whatever its length; the caller has checked
+   * that there is room.
    */
   note(once: Once, reply: Reply, at: Stamp, isTaken = false): void {
     const { writer, number, hears, protocol = 2 } = once;
@@ -309,8 +311,8 @@ export class DedupTable {
   }
 
   /**
-   * Merges dedup changes that this or another slave encoded, at the table's point in time or later. Duplicates are
-   * harmless.
+   * Merges encoded dedup changes, from this or another slave. They may be newer than the table's data, and duplicates
+   * are harmless.
    */
   take(buffer: Buffer, from: number, to: number, at: Stamp): void {
     for (let next = from; next < to;) next = this.#takeOne(buffer, next, at);
@@ -360,8 +362,8 @@ export class DedupTable {
   }
 
   /**
-   * Forgets what nobody asks for any more: the answers to gateways that have written nothing for `answersMs`, and clients
-   * that have written nothing for as long as a write may come again (O2).
+   * Drops what can no longer be retried: the answers of gateways that have not written for `answersMs`, and the entries
+   * of clients that have not written for the longest retry deadline (O2).
    */
   forgetIdle(now: Stamp, answersMs: number): void {
     for (const dedupEntry of this.#dedupEntries.values()) {
@@ -394,7 +396,7 @@ export class DedupTable {
     return latest;
   }
 
-  /** The dedup entry of this start of the writer. A newer start begins a new one (E5). */
+  /** Finds or creates the dedup entry for this incarnation of the writer. A new incarnation replaces the entry (E5). */
   #dedupEntryOf(writer: WriterId, start: number, at: Stamp): DedupEntry {
     let dedupEntry = this.#find(writer);
     if (dedupEntry?.start !== start) {
@@ -472,7 +474,7 @@ export class DedupTable {
     return true;
   }
 
-  /** What the write with this number was answered, if it is done. */
+  /** The cached answer to the completed write with this number. */
   #answerTo(dedupEntry: DedupEntry, number: number): Reply {
     const answer = answerIn(dedupEntry, number);
     if (answer !== LOST || isOfClient(dedupEntry)) return answer;

@@ -4,7 +4,8 @@
  *      base          committed        durable          end
  *       │ e1 │ e2 │ e3 │ e4 │ e5 │ e6 │ e7 │ e8 │ e9 │
  *
- * It knows where entries are, not what they mean or who has them. What came before `base` is only in the table.
+ * The class only locates entries, and does not interpret them or track replicas. Data before `base` is only in the
+ * table.
  *
  * Invariants
  *   1. Sequence numbers are consecutive, and each entry names the epoch of the one before it.
@@ -22,8 +23,8 @@ export class PartitionLog {
   #end: Position;
   #last: Entry | undefined;
   /**
-   * Where the entries are: each one's buffer, and its offset there. Objects for them would take more memory than most
-   * entries do, and there may be a million.
+   * Each entry's buffer, and its offset in that buffer. There may be a million entries, and an object for each would
+   * take more memory than most entries do.
    */
   readonly #buffers = new Deque<Buffer>();
   readonly #offsets = new Deque<number>();
@@ -41,7 +42,7 @@ export class PartitionLog {
     return this.#end;
   }
 
-  /** The epoch of the entry at this place. Undefined before the base and after the end. */
+  /** The epoch of entry `seq`. Undefined before the base and after the end. */
   epochAt(seq: number): Epoch | undefined {
     if (seq === this.#end.seq) return this.#end.epoch;
     return seq === this.#base.seq ? this.#base.epoch : this.entryAt(seq)?.epoch;

@@ -1,10 +1,10 @@
 /**
- * A patch: what the log holds instead of a long string or page of which little has changed.
+ * A patch is a diff that is logged instead of a long string or page in which little has changed.
  *
  *     u32 length of the new value │ for each run: u16 offset │ u16 length │ bytes
  *
- * Bytes never move, and all bytes beyond the old value's end are in a run. So a learner's value is correct after the
- * last patch, even if its snapshot had a later version than the first patch was made for (G7).
+ * A patch only overwrites bytes in place, and includes all bytes beyond the old value's end. So a new replica ends up
+ * with the right value after replaying all patches, even if its snapshot already had a later version of the value (G7).
  */
 import { databaseOf, type Key, PAGES } from '../../common/ids.ts';
 import type { KeyMap } from '../../common/util/key-map.ts';
@@ -14,7 +14,7 @@ import type { Effect } from '../../redis/keyspace/write-set.ts';
 export type LoggedEffect =
   Effect | { readonly kind: 'patch'; readonly key: Key; readonly value: Buffer; readonly expiresAt: number };
 
-/** A shorter value is not worth the comparison. Offsets and lengths of a longer one would not fit. */
+/** The value sizes that are patched. Shorter values are not worth comparing, and longer ones overflow 16 bits. */
 const VALUE_BYTES = { min: 512, max: 0xffff };
 
 const HEAD_BYTES = 4;
@@ -23,12 +23,12 @@ const RUN_HEAD_BYTES = 4;
 /** The granularity of the comparison. */
 const BLOCK_BYTES = 16;
 
-/** A patch is at most this share of its value. */
+/** The maximum size of a patch, as a fraction of the new value's size. */
 const SHARE_MAX = 1 / 4;
 
 /**
- * The smallest page worth patching. Larger pages are mostly pieces of strings; in a collection's pages, edits shift the
- * bytes.
+ * The smallest page worth patching. Pages of this size are mostly pieces of long strings. Collection pages patch
+ * poorly, since edits shift their bytes.
  */
 const PAGE_BYTES_MIN = 2_048;
 
@@ -104,7 +104,7 @@ export function isPatch(patch: Buffer): boolean {
   return at === patch.length && length <= VALUE_BYTES.max;
 }
 
-/** The new value, in memory of its own. */
+/** Applies a patch, and returns the result in a new buffer. */
 export function patched(before: Buffer, patch: Buffer): Buffer {
   const value = Buffer.alloc(patch.readUInt32BE());
   before.copy(value);

@@ -1,5 +1,5 @@
 /**
- * A place in a partition's log: the epoch and the sequence number of the entry that ends there.
+ * A position in a partition's log: the epoch and sequence number of an entry.
  *
  * Logs are compared by (epoch, seq), never by length alone: one entry of a newer epoch counts for more than any number
  * of older ones (F4).

@@ -2,8 +2,8 @@
  * The write-ahead log on disk, with group commit: one record for each event-loop tick (turn), with the entries of all
  * partitions that the turn touched.
  *
- * This file keeps count of the records. It drops the oldest one when everything in it is durable in the tables, and
- * when more of the log is kept than returning members need. `recovery.ts` reads the records back.
+ * This file tracks the records. The oldest record is dropped once all its entries are durable in the tables, and the
+ * log exceeds the size retained for returning replicas. `recovery.ts` reads the records back.
  *
  * Invariants
  *   1. Records are dropped oldest first, and never one with an entry that is not in its table yet.
@@ -74,8 +74,9 @@ export interface Droppable {
 }
 
 /**
- * Drops the oldest records while more than `keepBytes` are kept or they are outdated, and while `isCheckpointed` says that their
- * entries are in the tables. Returns the entries in them. The last record stays: the next start continues its number.
+ * Drops the oldest records while the log exceeds `keepBytes` or has outdated records, but only those whose entries are
+ * all checkpointed. Returns the dropped entries. The last record always stays, so that record numbering continues after
+ * a restart.
  */
 export function trimRecords(
   log: RecordLog,

@@ -1,5 +1,5 @@
 /**
- * Where things are in a slave's two stores. A key begins with a letter for its kind; numbers follow, in byte order.
+ * The key layout of a slave's two stores. A key begins with a letter for its kind, followed by big-endian numbers.
  *
  *     in the store of the log
  *     i                                   identity of the store (written by `io/store-identity.ts`)
@@ -8,7 +8,7 @@
  *     l │ u64 index                       the log, one record for each turn
  *
  *     in the store of the tables
- *     t │ u16 table                       its sum: up to where it is checkpointed, count, digest
+ *     t │ u16 table                       the table's sum: checkpointed log position, count, digest
  *     u │ u16 table                       in a large store, its other totals
  *     d │ u16 table │ u16 slot │ key  a record
  *     x │ u16 table │ f64 at │ key    an index of what expires
@@ -47,7 +47,7 @@ import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
 
 export type TableId = Brand<number, 'TableId'>;
 
-/** The tables per partition: the table that a restart needs, the current table, and a table that is being cleared. */
+/** A partition has up to three tables: the one that a restart would recover, the current one, and one being deleted. */
 const GENERATIONS = 3;
 
 /** The id of a partition's first generation, which is its only table without the feature `table-generations`. */
@@ -85,7 +85,7 @@ const EXPIRY_PREFIX_BYTES = 11;
 /** What a database other than 0 adds to a key. */
 const DATABASE_BYTES = 2;
 
-/** The bytes that a long key takes up in a store key, and how many of them are its own prefix. */
+/** The length of a long key name inside a store key, and how much of that is the name's prefix (before the hash). */
 const LONG_NAME_BYTES = SHORT_KEY_BYTES_MAX + 1;
 const BEGINNING_BYTES = LONG_NAME_BYTES - SHA256_BYTES;
 
@@ -171,14 +171,14 @@ export const keyOfExpiry = ({ key: bytes, value: rest }: StoredRecord): Key =>
 
 export const isDataKey = (bytes: Buffer): boolean => bytes[0] === LETTER.data;
 
-/** In which database a record is. */
+/** The database number in a record's store key. */
 export const databaseOfData = (bytes: Buffer): number =>
   databaseOfCode(Math.max(0, bytes.readUInt16BE(3) - SLOTS));
 
 const nameStartIn = (bytes: Buffer): number =>
   DATA_PREFIX_BYTES + (bytes.readUInt16BE(3) <= SLOTS ? 0 : DATABASE_BYTES);
 
-/** Whether `dataKey` has written this for a long key. */
+/** Whether a result of `dataKey` holds a long (truncated and hashed) key name. */
 export const isOfLongKey = (bytes: Buffer): boolean =>
   bytes.length > LONG_NAME_BYTES && bytes.length - nameStartIn(bytes) === LONG_NAME_BYTES;
 
@@ -198,8 +198,8 @@ function nameIn(bytes: Buffer, from: number, rest: Buffer): Key {
 export const asStored = (name: Key): Key => keyOfData(dataKey(firstIdOf(partition(0)), name), EMPTY);
 
 /**
- * Whether a store key may be the table's sum, or the record or index entry of a key that `isMeant` accepts in its
- * `asStored` form. The store key may be damaged.
+ * Whether a possibly damaged store key may belong to the table's totals, or to a key that `isMeant` accepts (as its
+ * record or expiry index entry). `isMeant` gets the key in its `asStored` form.
  */
 export function mayBelongTo(bytes: Buffer, index: TableId, isMeant: (key: Key) => boolean): boolean {
   if (!isOfTable(bytes, index)) return false;
@@ -239,7 +239,7 @@ export const databaseSpan = (index: TableId, database: number): Span => ({
   to: placeIn(index, SLOTS + codeOf(database) + 1),
 });
 
-/** The databases of clients. Hidden records lie between the two spans, and behind them. */
+/** The key ranges of client-visible databases. Internal records lie between the two ranges, and after them. */
 export const visibleSpans = (index: TableId): readonly Span[] => [
   { from: databaseSpan(index, 0).from, to: databaseSpan(index, EARLIER_DATABASES_MAX - 1).to },
   { from: databaseSpan(index, EARLIER_DATABASES_MAX).from, to: databaseSpan(index, DATABASES_MAX - 1).to },
@@ -252,7 +252,7 @@ export function slotSpan(index: TableId, slot: Slot, database: number): Span {
   return { from: at(slot), to: at(slot + 1) };
 }
 
-/** A place among the records, such as the beginning of a slot. */
+/** A key prefix within a table's records, such as the beginning of a slot. */
 function placeIn(index: TableId, ...numbers: readonly number[]): Buffer {
   const bytes = Buffer.alloc(2 * numbers.length);
   numbers.forEach((number, at) => bytes.writeUInt16BE(number, 2 * at));
@@ -283,7 +283,7 @@ export const tableOfKey = (bytes: Buffer): TableId => bytes.readUInt16BE(1) as T
 export const isOfTable = (bytes: Buffer, id: TableId): boolean =>
   bytes.length >= 3 && tableOfKey(bytes) === id;
 
-/** The same place in another table of the partition. */
+/** Rewrites a store key to refer to table `id`, another generation of the same partition. */
 export function placeInTable(id: TableId, place: Buffer): Buffer {
   if (isOfTable(place, id)) return place;
   return Buffer.concat([partitionKey(place[0] ?? 0, id), place.subarray(3)]);

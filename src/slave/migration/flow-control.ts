@@ -1,7 +1,7 @@
 /**
- * Flow control of a partial resync. A backlog arrives much faster than a large store can absorb it, since each key
- * dirties a page. Without a limit, one checkpoint would take gigabytes and minutes, commits would stall, and the disk
- * would seem hung.
+ * Flow control for a learner (a replica being rebuilt) during a partial resync. The replication backlog arrives much
+ * faster than a large store can absorb it, since each key dirties a page. Without a limit, one checkpoint would take
+ * gigabytes and minutes, commits would stall, and the disk would seem hung.
  *
  * So the learner withholds its acknowledgement until the next checkpoint has begun, which stops the owner from sending.
  * Meanwhile it repeats an old acknowledgement, which tells the owner to wait (`sender.ts`). The learner does not count
@@ -23,8 +23,8 @@ function isAheadOfTables(replica: Replica, host: Host): boolean {
 
 /**
  * Whether the learner withholds its acknowledgement, which `sendWithheldAcks` then sends later. `isOld` means that the
- * entry was already committed when sent. New entries are exempt: they come unrequested, and the adoption waits for
- * their acknowledgement.
+ * entry was already committed when sent. New entries are always acknowledged: the owner sends them regardless, and
+ * needs their acknowledgement to make the learner a member.
  */
 export function withholdsAck(
   replica: Replica,

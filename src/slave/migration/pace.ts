@@ -1,6 +1,6 @@
 /**
- * The pace of copying: few parts of snapshots are on their way at a time, and they leave no faster than the operator
- * allows. So clients' commands get through between them.
+ * Rate limiting for snapshots sent to new replicas (learners). Only a few snapshot parts are in flight at a time, at no
+ * more than the configured rate, so that clients' commands are not crowded out.
  *
  *     a part is due ─► room? ─► sent ─► answered ─► room for the next one that waits
  *                        └─ no ─► waits its turn, first come, first served
@@ -13,10 +13,10 @@ import { after, type Instant, later } from '../../common/time.ts';
 import { type CopyPace, growOf, type Replica } from '../replication/replica.ts';
 import type { Grow } from '../replication/role.ts';
 
-/** The most parts on their way at one time: enough to fill a link, few enough to let other frames through. */
+/** The maximum number of parts in flight: enough to fill a link, few enough to let other frames through. */
 const PARTS_OUT_MAX = 4;
 
-/** One part of a snapshot: large enough to fill a link, small enough not to hold up a turn. */
+/** The size of a snapshot part: large enough to fill a link, small enough not to stall the event loop. */
 const PART: RangeLimit = { records: 2_048, bytes: 512 << 10 };
 
 /** The extra time that a learner gets for receiving `bytes`. Anything resent meanwhile would only queue behind them. */
@@ -34,7 +34,7 @@ export const newPace = (bytesPerSecond: number, now: Instant, part = PART): Copy
 export function hasRoom(pace: CopyPace, grow: Grow, now: Instant): boolean {
   if (now < pace.freeAt) return false;
   if (pace.out.has(grow) || pace.out.size < PARTS_OUT_MAX) return true;
-  // Nobody answers the parts of grows that were given up.
+  // Forget the parts of abandoned copies, which will never be acknowledged.
   for (const [other, replica] of pace.out) if (growOf(replica) !== other) pace.out.delete(other);
   return pace.out.size < PARTS_OUT_MAX;
 }

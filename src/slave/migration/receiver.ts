@@ -1,11 +1,11 @@
 /**
- * Adding a replica (grow), at the learner, which receives a snapshot and, in parallel, the log. A former member may
- * need only the log since it left.
+ * The receiving side of adding a replica (a "grow"). The new replica, or learner, receives a snapshot and, in parallel,
+ * the log. A former member may need only the log since it left.
  *
- * Each part of the snapshot names the committed point at which it was read. It is taken only if that point is not
- * behind what the learner has applied; otherwise an older value could replace a newer one. The learner confirms a part
- * when it is durable in the tables' store (G5), and only then does the next one come. Until the owner has adopted it, a
- * learner is no member: it gives no leases and answers no clients.
+ * Each snapshot part carries the commit position at which it was read. The learner accepts a part only if it has not
+ * applied entries beyond that position; otherwise an older value could replace a newer one. It acknowledges a part once
+ * the part is durable in the table store (G5), and only then is the next part sent. Until the owner adds it to the
+ * members, a learner grants no leases and serves no clients.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import type { CopyPart, PeerMessage } from '../peers/messages.ts';
@@ -63,16 +63,16 @@ function startLesson(replica: Replica, owner: Member, begin: Begin, host: Host):
 }
 
 /**
- * Says that this slave was a member, and up to where it has everything. The owner finds out whether its log can
- * continue from there (G4).
+ * Offers a partial resync, by sending the log position that this former member has applied. The owner checks whether
+ * its log can continue from there (G4).
  */
 function offer(replica: Replica, owner: Member, { partition, epoch, grow }: Begin, host: Host): void {
   host.out.send(owner.slave, { kind: 'copy-offer', partition, epoch, grow, has: replica.table.applied });
 }
 
 /**
- * Continues from what this slave held as a member. That must be in the store before anything is added to it: after a
- * restart, a learner without a stored table counts as one that has not begun.
+ * Begins a partial resync on top of this former member's data. That data is checkpointed first, because after a restart
+ * a learner without a stored table is treated as empty.
  */
 function leadOn(replica: Replica, learning: Learning, host: Host): void {
   learnOnward(replica, learning, host);
@@ -82,7 +82,7 @@ function leadOn(replica: Replica, learning: Learning, host: Host): void {
   });
 }
 
-/** Says how much of the snapshot was taken in, once that is durable. */
+/** Reports how many snapshot parts the learner has stored, once they are durable. */
 function sayState(replica: Replica, host: Host): void {
   const learning = learningOf(replica);
   const { partition } = replica;
@@ -98,7 +98,7 @@ export function onCopyPart(replica: Replica, from: SlaveId, part: CopyPart, host
   const learning = learningOf(replica);
   const { table } = replica;
   if (learning?.grow !== part.grow || learning.owner.slave !== from) return;
-  // The part before is still on its way to the store. It is confirmed when it is there.
+  // The previous part is still being written, and will be acknowledged when it is durable.
   if (learning.saved < learning.next) return;
   if (part.number !== learning.next || part.committed < table.applied.seq) return sayState(replica, host);
   hearStamp(replica, part.stamp, host.now);

@@ -1,5 +1,6 @@
 /**
- * Adding a replica (grow), at the owner: copies a partition to a learner while writes go on (G1 to G3).
+ * The owner's side of adding a replica (a "grow"): copies a partition to the new replica, or learner, while writes
+ * continue (G1 to G3).
  *
  *     copy-begin ─► learner wiped ─► parts, one at a time ─┐
  *                    log since the beginning ──────────────┴─► in sync ─► adopt, durably ─► probe all ─► tell
@@ -12,7 +13,7 @@
  * write needs the new member.
  *
  * This file does not know why a replica is added. The owner needs no permission to adopt the larger configuration,
- * because that epoch is already in the journal.
+ * because the coordination server has already journaled its epoch.
  */
 import { extended } from '../../common/busy.ts';
 import type { SlaveId } from '../../common/ids.ts';
@@ -32,13 +33,18 @@ import { isSalvaged, unlessBroken } from '../replication/table-damage.ts';
 import { Throttle } from './throttle.ts';
 import { advanceCheck, beginCheck, isSourceSound } from './source-check.ts';
 
-/** New writes are held back for at most this long while a learner is nearly caught up. Then they go on, and are held back again later. */
+/**
+ * The longest that new writes are held back for a nearly caught-up learner. If that is not enough, it is retried later.
+ */
 const HOLD_BACK_MS = 100;
 
-/** A learner that makes no progress for this many lease times is given up. */
+/** A copy is abandoned if the learner makes no progress for this many lease durations. */
 const STALLED_LEASES = 20;
 
-/** How long a notice of a withheld acknowledgement counts. The learner repeats it at least twice a second. */
+/**
+ * How long the owner honours a learner's request to wait (`flow-control.ts`), which is repeated at least twice a
+ * second.
+ */
 const WITHHELD_MS = 3_000;
 
 /** A backlog of up to this size, over all partitions, is preferred to a full sync even if the tables are smaller. */
@@ -124,8 +130,8 @@ function begin(replica: Replica, grow: Grow, host: Host): void {
 }
 
 /**
- * The learner was a member before. If everything that it has is committed here, and the log reaches back that far, only
- * the log since then is sent. It contains the deletions, too.
+ * Handles a former member's offer of a partial resync. If the offered position is committed here, and the log reaches
+ * back that far, only the log from there on is sent, which includes any deletions.
  */
 export function onCopyOffer(
   replica: Replica,
@@ -288,7 +294,7 @@ export function onLearnerAck(replica: Replica, item: AckItem, host: Host): void 
   if (grow.stage === 'catching-up') tryToAdopt(replica, host);
 }
 
-/** Frames were lost on the way. Everything after `from` is sent again, at most once in a lease time. */
+/** Resends the entries after `from`, because frames were lost. Does so at most once per lease duration. */
 function resend(replica: Replica, grow: Grow, from: number, host: Host): void {
   const isLate = from < replica.log.base.seq && from < grow.learner.acked;
   if (host.now - grow.learner.probedAt < host.leaseMs || isLate) return;
@@ -296,7 +302,7 @@ function resend(replica: Replica, grow: Grow, from: number, host: Host): void {
   streamAfter(replica, grow, from, host);
 }
 
-/** Goes on with the checks of the tables that were copied. */
+/** Advances the integrity checks of the tables that were copied to learners (`source-check.ts`). */
 export function checkSources(host: Host): void {
   for (const replica of host.checked) if (advanceCheck(replica, host)) tryToAdopt(replica, host);
 }
@@ -336,8 +342,8 @@ function startAdoption(replica: Replica, grow: Grow, host: Host): void {
   grow.heldBackUntil ??= after(host.now, HOLD_BACK_MS);
   persistLarger(replica, larger, host);
   host.out.afterDurable((durable) => {
-    // The replica may have been fenced in the meantime. Then nobody has heard of the larger configuration, and the
-    // fence's hard state has replaced the one above.
+    // The replica may have been fenced meanwhile. The larger configuration was then never announced, and the fence has
+    // overwritten what `persistLarger` stored.
     if (growOf(replica) !== grow || isFenced(replica)) return;
     adoptLarger(replica, larger, durable);
     replica.durableFence = grow.epoch;
@@ -352,8 +358,8 @@ export function tellGrown({ partition, configuration }: Replica, host: Host): vo
 }
 
 /**
- * The coordination server cancels the grow. The answer says that it was dropped for good, or that it was adopted
- * before.
+ * Handles the coordination server's cancellation of a grow. Replies `grow-dropped`, or `grown` if the learner has
+ * already become a member.
  */
 export function onDropGrow(replica: Replica, epoch: Grow['epoch'], host: Host): void {
   if (replica.configuration.epoch === epoch) return tellGrown(replica, host);
@@ -364,7 +370,10 @@ export function onDropGrow(replica: Replica, epoch: Grow['epoch'], host: Host): 
   tellDropped(replica, epoch, 'the full sync was cancelled', host);
 }
 
-/** Reports a dropped grow. The coordination server then forgets its epoch, so a repeated order must be refused (G3). */
+/**
+ * Reports a cancelled grow. The coordination server then forgets its epoch, so a duplicate request for that grow must
+ * be refused (G3).
+ */
 function tellDropped(replica: Replica, epoch: Grow['epoch'], why: string, host: Host): void {
   if (epoch > replica.droppedGrow) replica.droppedGrow = epoch;
   host.out.tell({ kind: 'grow-dropped', partition: replica.partition, epoch, why });
@@ -383,11 +392,11 @@ export function giveUp(replica: Replica, { epoch, learner }: Grow, host: Host): 
   tellDropped(replica, epoch, `${learner.member.slave} makes no progress`, host);
 }
 
-/** Reminds a silent learner, and lets writes go on that were held back long enough. */
+/** Resends to a silent learner, times out a stalled copy, and releases writes that were held back long enough. */
 export function tickGrow(replica: Replica, host: Host): void {
   const grow = growOf(replica);
   if (grow === undefined) return;
-  // A learner that waits for its turn is not slow.
+  // Time spent waiting for the copy rate limit does not count as a stall.
   if (grow.isWaiting) grow.progressAt = host.now;
   const stalledMs = STALLED_LEASES * host.leaseMs + grow.partMs + entryMsOf(replica, grow, host);
   // Waiting for the check of the owner's table does not count against the learner either.
@@ -405,7 +414,10 @@ interface Silence {
   readonly other: SlaveId;
 }
 
-/** A learner is waited for while it is busy (B2), or withholds its acknowledgement (`flow-control.ts`). */
+/**
+ * The timeout for a silent learner. It is extended while the learner is busy (B2), or withholds its acknowledgement
+ * (`flow-control.ts`).
+ */
 function silenceEndOf({ log }: Replica, grow: Grow, { end, other }: Silence, host: Host): Instant {
   // Stop waiting for a learner that pins a long log in memory. A learner that is fed from the backlog pins nothing.
   if (host.isLogLong && grow.learner.acked >= log.base.seq) return end;

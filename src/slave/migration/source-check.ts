@@ -1,8 +1,9 @@
 /**
- * Checks the source of a full sync (K5). A record that damage has hidden is missing from the copy, and the learner's
- * own sum would still match. So the owner scrubs its table again after the last part, and adopts the learner only then.
+ * Verifies the owner's table at the end of a full sync (K5). If damage hides a record, the copy lacks it too, yet the
+ * new replica's own count and digest are consistent. So after the last snapshot part the owner scrubs (rereads and
+ * verifies) its table, and only then makes the new replica a member.
  *
- * A hidden record still shows as a mismatch in the table's count, even if its key is written again. The pass has no
+ * A hidden record shows as a mismatch in the table's count, even if its key is written again. The scrub runs without
  * pauses, since the partition lacks a replica meanwhile. The first slice is read at once, so a small table adds no
  * delay.
  */
@@ -15,8 +16,8 @@ import { TableScrub } from '../tables/table-scrub.ts';
 const CATCH_UP_FACTOR = 4;
 
 /**
- * Whether the next checkpoint must wait, because the check reads only between checkpoints. It waits for a bounded number of slices, and
- * writes stop if too much is held meanwhile.
+ * Whether the next checkpoint must wait for the check, which can read only between checkpoints. The wait lasts a
+ * bounded number of slices, and writes stall if the memtables grow too large meanwhile.
  */
 export const isCheckBehind = (replica: Replica, { checked }: Host): boolean =>
   checked.has(replica) && replica.table.scrub?.isBehind === true;
@@ -24,7 +25,7 @@ export const isCheckBehind = (replica: Replica, { checked }: Host): boolean =>
 /** Whether the source has passed its check, or needs none. */
 export const isSourceSound = ({ check }: Grow): boolean => check === undefined || check.isDone;
 
-/** To be called whenever the last part was read. */
+/** Starts or restarts the check. Call it each time the last snapshot part has been read. */
 export function beginCheck(replica: Replica, grow: Grow, host: Host): void {
   const { table } = replica;
   if (!table.isStored) return;
@@ -37,7 +38,7 @@ export function beginCheck(replica: Replica, grow: Grow, host: Host): void {
 export function advanceCheck(replica: Replica, host: Host): boolean {
   const { table } = replica;
   const grow = growOf(replica);
-  // Abandoning a checkpoint also drops the scrub pass. The grow then stalls, and times out.
+  // Abandoning a checkpoint also drops the scrub pass. The full sync then stalls, and times out.
   const isWanted = (): boolean => grow?.check !== undefined && grow.check === table.scrub && !table.isDamaged;
   if (grow !== undefined && isWanted() && table.checkpointing === undefined) {
     const factor = isCheckBehind(replica, host) ? CATCH_UP_FACTOR : 1;

@@ -1,7 +1,8 @@
 /**
- * Slows the writers of a partition while a learner does not gain on them, so that its return ends under any load (G8).
+ * Throttles a partition's writes if a learner (a replica that is catching up) cannot keep pace, so that the catch-up
+ * finishes under any load (G8).
  *
- *     watching ──(in one window, nearly as much was written as the learner took)──► throttling, until the learner is in sync
+ *     watching ──(in one window, nearly as much was written as the learner got)──► throttling, until the learner is in sync
  *
  * Throttled writers may write half as many bytes as the learner receives. Each wait is short, even if the learner
  * stalls.
@@ -57,7 +58,7 @@ export class Throttle {
     if (this.#credit !== undefined) this.#credit += WRITERS_SHARE * bytes;
   }
 
-  /** Ends the hold if the debt is paid or the hold has timed out. Returns whether it ended. */
+  /** Stops holding back writes once `#credit` is no longer negative, or on timeout. Returns whether it did so. */
   release(now: Instant): boolean {
     if (this.#heldSince === undefined) return false;
     const isPaid = (this.#credit ?? 0) >= 0;

@@ -1,15 +1,15 @@
 /**
- * Peer messages as frames, and back: what slaves say to each other, byte by byte.
+ * Encodes and decodes the messages between slaves.
  *
- *     PeerMessage ──encodePeer──► parts ──link──► frame ──decodePeer──► PeerMessage, or an offence
+ *     PeerMessage ──encodePeer──► parts ──link──► frame ──decodePeer──► PeerMessage, or undefined
  *
- * All of this is written by hand, because it runs for every follower in every turn, and there are few layouts. `layout.ts`
- * describes them, and `envelope.ts` has what all frames begin with. The hello names the version once for each link; this
- * file knows only one.
+ * The codecs are hand-written, because they are on the hot path of replication, and there are few layouts. `layout.ts`
+ * describes the layouts, and `envelope.ts` the common frame header. The protocol version is sent once per link, in the
+ * handshake; this file supports a single version.
  *
- * Decoding is total: any bytes give a message or undefined. It checks what a single message can show (ranges,
- * checksums, that entries belong to the right partition), not whether the sender may say it. It allocates no more than
- * a small multiple of the frame, because the length of a list follows from its bytes.
+ * Decoding never throws: any bytes give a message or undefined. It validates the message itself (ranges, checksums,
+ * that entries belong to the right partition), but not the sender's right to send it. It allocates at most a small
+ * multiple of the frame's size, because list lengths are derived from that size.
  */
 import { epoch, type Partition } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
@@ -43,12 +43,12 @@ type Kind = PeerMessage['kind'];
 type Of<K extends Kind> = Extract<PeerMessage, { readonly kind: K }>;
 
 interface Codec<Message extends PeerMessage> {
-  /** The first byte of a frame. 1 is the hello. */
+  /** The first byte of a frame. Type 1 is reserved for the handshake (hello). */
   readonly type: number;
   /** Whether log entries follow the head. */
   readonly hasTail: boolean;
   encode(message: Message): readonly Buffer[];
-  /** Reads the whole head. The result counts only if the head was neither too short nor too long. */
+  /** Decodes a frame's head and tail. The caller discards the result unless exactly the whole head was consumed. */
   decode(head: FieldReader, tail: Buffer): Message | undefined;
 }
 
@@ -256,7 +256,7 @@ const copyState: Codec<Of<'copy-state'>> = {
 
 const CARRIER = { epoch: epoch(0), seq: 0, previousEpoch: epoch(0) };
 
-/** The records travel as the effects of one log entry, which gives them its checksum and its checks. */
+/** Snapshot records are encoded as the effects of a log entry, to reuse that format's checksum and validation. */
 const copyPart: Codec<Of<'copy-part'>> = {
   type: 14,
   hasTail: true,

@@ -10,7 +10,7 @@ import { after, type Instant } from '../../common/time.ts';
 /** A busy machine may need this long to answer, however little data there is. */
 export const GRACE_MS = 2_000;
 
-/** A peer that reads less than this (16 MiB a second) cannot hold replicas of large values. */
+/** The minimum rate at which a peer must read (16 MiB a second). A slower peer cannot replicate large values. */
 export const BYTES_PER_MS_MIN = 16 * 1_024;
 
 /** The size of a receipt request. `sentBytes` includes the previous request, which must not count as data. */

@@ -22,7 +22,8 @@
  * precedes the list: the send time, by the sender's clock. Replies (pong, renewed, position, version) echo it. A renew
  * has a second f64: the send time of the renewal that it builds on, or -1.
  *
- * The other frames are about one partition, and begin with u16 partition │ u48 epoch. With * log entries follow.
+ * The other frames are about one partition, and begin with u16 partition │ u48 epoch. Frames marked * end with log
+ * entries.
  *
  *     level *        u48 round │ f64 sent at │ u8 is last │ if so: u48 end's epoch │ u48 end's seq
  *     fetch          u48 after
@@ -82,7 +83,7 @@ export const epochItem: Layout<EpochItem> = {
   read: (reader) => ({ partition: reader.partition(), epoch: reader.epoch() }),
 };
 
-/** What an append says about an entry besides the entry itself. */
+/** The metadata that an `append` frame carries for each entry. */
 export interface EntryPosition {
   readonly epoch: Epoch;
   readonly committed: number;

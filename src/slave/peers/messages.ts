@@ -1,8 +1,9 @@
 /**
- * What slaves say to each other. Everything is about one partition under one epoch, and many partitions share a frame.
+ * The messages between slaves. Each item concerns one partition under one epoch, and many partitions share a frame.
  *
- * `sentAt` is the asker's own clock, and comes back as `echo`. The answer is a lease that holds until `T` after that
- * time (P1). So nobody keeps a list of open questions, and clocks of different machines are never compared.
+ * `sentAt` is a request's send time by the requester's clock, and the reply returns it as `echo`. A lease granted by
+ * the reply lasts for the lease duration from that time (P1). So no list of pending requests is needed, and clocks of
+ * different hosts are never compared.
  *
  *     append ► ack          the writes of a turn, and "I hold them durably"
  *     renew  ► renewed      leases on all partitions that the two share
@@ -10,7 +11,7 @@
  *     probe  ► position     "this is the configuration: where does your log end?"
  *     level                 the answer to a position: "the log ends here" (once for each position)
  *     fetch  ► fetched      a new owner asks the member with the best log for what it lacks
- *     query  ► version      "how far is the log committed?" (asked of the member that is the first to know)
+ *     query  ► version      "how far is the log committed?" (asked of the member that commits first)
  *     vote-request ► vote   "may there be writes?" (two-phase)
  *     candidacy ► support   "may I be the owner?" (raft)
  *     take-over             "be the owner in my place" (raft)
@@ -29,7 +30,7 @@ import type { Position } from '../log/position.ts';
 export interface AppendItem {
   readonly partition: Partition;
   readonly epoch: Epoch;
-  /** Everything up to here is committed. */
+  /** The highest committed sequence number. */
   readonly committed: number;
   readonly entry: Entry;
 }
@@ -37,7 +38,7 @@ export interface AppendItem {
 export interface AckItem {
   readonly partition: Partition;
   readonly epoch: Epoch;
-  /** The log is durable at the sender up to here. After a gap, that is all that the sender has. */
+  /** The last durable sequence number in the sender's log. With `isGap`, the sender needs everything after it. */
   readonly seq: number;
   readonly echo: number;
   /** The append did not continue the sender's log. The sender must be probed. */
@@ -47,13 +48,13 @@ export interface AckItem {
 export interface PingItem {
   readonly partition: Partition;
   readonly epoch: Epoch;
-  /** The partition's clock, if the asker is the owner; otherwise 0. */
+  /** The partition's clock, if the sender is the owner; otherwise 0. */
   readonly stamp: Stamp;
 }
 
-/** A partition for which the asker wants a lease from now on. */
+/** A partition for which the sender wants a lease from now on. */
 export interface RenewItem extends EpochItem {
-  /** How far the partition's clock is ahead of the asker's, in ms, if the asker is the owner; otherwise 0. */
+  /** How far the partition's clock is ahead of the sender's, in ms, if the sender is the owner; otherwise 0. */
   readonly lead: number;
 }
 
@@ -78,11 +79,11 @@ export interface VoteItem extends VoteRequestItem {
   readonly vote: Vote;
 }
 
-/** A member asks another one to support it as the next owner (R1). */
+/** A candidate's request for a vote in the election of an owner (R1). */
 export interface CandidacyItem extends EpochItem {
   /** A pre-vote: the candidate only asks whether it would be supported (R4). */
   readonly isTrial: boolean;
-  /** The epoch whose owner has closed for good (R10); 0: none. */
+  /** The epoch whose owner has stepped down for good, which voids that owner's leases (R10). 0 if there is none. */
   readonly released: Epoch;
   /** The end of the candidate's log. */
   readonly end: Position;
@@ -104,7 +105,7 @@ export interface ProbeItem {
 }
 
 export interface PositionItem extends EpochItem {
-  /** The number of this position. The `level` that answers it repeats the number. */
+  /** The serial number of this `position` message. The `level` message that answers it repeats the number. */
   readonly round: number;
   readonly end: Position;
   /** The position just before each of the log's latest epoch changes, newest first. */
@@ -116,7 +117,7 @@ export interface PositionItem extends EpochItem {
 export const TURNS_MAX = 8;
 
 export interface CatchUpItem extends EpochItem {
-  /** The number of the position that this answers. Only the answer to the newest position counts. */
+  /** The `round` of the `position` message being answered. Only the answer to the newest round counts. */
   readonly round: number;
   readonly sentAt: number;
   readonly entries: readonly Entry[];
@@ -129,17 +130,17 @@ export interface CatchUpItem extends EpochItem {
 export interface FetchedItem extends EpochItem {
   readonly after: number;
   readonly entries: readonly Entry[];
-  /** The log no longer reaches back that far. */
+  /** Whether the requested entries have already been trimmed from the log. */
   readonly isTooOld: boolean;
 }
 
 export interface CopyPart extends EpochItem {
   readonly grow: Epoch;
   readonly number: number;
-  /** The committed point at which the records were read. */
+  /** The committed sequence number at which the records were read. */
   readonly committed: number;
   readonly records: readonly Effect[];
-  /** The gateways' dedup entries at that point (`log/dedup-table.ts`). */
+  /** The encoded dedup table as of `committed` (`log/dedup-table.ts`). */
   readonly dedupEntries: Buffer;
   /** The partition's clock when the records were read. */
   readonly stamp: Stamp;
@@ -147,8 +148,8 @@ export interface CopyPart extends EpochItem {
 }
 
 /**
- * `ask`: the learner may offer what it has. `onward`: it continues from what it offered. `anew`: it begins with
- * nothing.
+ * How a copy to a learner (a new replica) begins. `ask`: the learner may offer a position to resume from. `onward`: a
+ * partial resync from that position. `anew`: a full sync.
  */
 export const COPY_MODES = ['ask', 'onward', 'anew'] as const;
 export type CopyMode = (typeof COPY_MODES)[number];
@@ -190,9 +191,12 @@ export type PeerMessage =
       /** Where the learner's log begins. */
       readonly base: Position;
     } & EpochItem)
-  /** The learner was a member before, and holds everything up to here. */
+  /** The learner is a former member, and has all data up to position `has`. */
   | ({ readonly kind: 'copy-offer'; readonly grow: Epoch; readonly has: Position } & EpochItem)
-  /** The learner has everything before part `next` durably. `isOnward` and `base` say how it really began. */
+  /**
+   * The learner has durably stored all parts before `next`. `isOnward` says whether it actually began a partial resync,
+   * and `base` at which position.
+   */
   | ({
       readonly kind: 'copy-state';
       readonly grow: Epoch;

@@ -1,5 +1,5 @@
 /**
- * What a slave knows of slaves that are busy with one long piece of work, itself included. It waits for them (B2).
+ * Tracks which slaves, including this one, are busy with long-running work, so that timeouts can be extended (B2).
  *
  * A request may wait behind any other on a gateway's link, so its deadline is extended no matter which slave is busy.
  */

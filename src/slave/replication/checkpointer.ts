@@ -1,8 +1,9 @@
 /**
  * Checkpoints: writing memtables to their store.
  *
- * No client waits for this, because everything that is written here is in the log already. A learner does wait: it
- * confirms a part of its snapshot only when that part is durable (G5). A damaged slave writes nothing to its tables (K2).
+ * No client waits for a checkpoint, because its data is already in the log. A learner (a replica being built) does
+ * wait: it acknowledges a snapshot part only when that part is durable (G5). A damaged slave writes nothing to its
+ * tables (K2).
  */
 import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 import type { Stamp } from '../../common/time.ts';
@@ -28,7 +29,7 @@ export const CHECKPOINT_BYTES = 32 << 20;
 /** Begins to write everything that the table holds in memory. To be called only if `mayCheckpoint`. */
 function startCheckpoint(replica: Replica, host: Host, then: Continuation = () => undefined): void {
   forgetAnswers(replica, host);
-  // Once this checkpoint is stored, recovery no longer needs the tables that were flushed before it.
+  // Once this checkpoint is stored, recovery no longer needs the old tables that FLUSHALL or FLUSHDB replaced.
   const leftovers = [...replica.table.leftovers];
   const stored: Continuation = (later) => {
     clearLeftovers(replica, leftovers, later);
@@ -38,12 +39,13 @@ function startCheckpoint(replica: Replica, host: Host, then: Continuation = () =
   host.checkpoints.push({ replica, checkpoint, then: stored });
 }
 
-/** Goes on with the checkpoints that have begun, the oldest first, for as many keys as a step may take. */
+/** Advances the checkpoints in progress, oldest first, up to the limit of keys per step. */
 function advanceCheckpoints(host: Host): void {
   let keys = host.limits.checkpointKeys;
   for (let begun = host.checkpoints.at(0); begun !== undefined && keys > 0; begun = host.checkpoints.at(0)) {
     const { replica, checkpoint } = begun;
-    // Drop the checkpoint of a wiped table. A flushed table is still needed until its successor is stored.
+    // Drop the checkpoint if the replica was wiped. A table replaced by a flush command is still needed until the new
+    // table is stored.
     const isWanted = replica.table.incarnation === checkpoint.table.incarnation;
     if (isWanted && host.damage === undefined) keys = checkpoint.advance(keys);
     if (checkpoint.damage !== undefined) noteDamage(host, checkpoint.table, checkpoint.damage.message);
@@ -97,7 +99,7 @@ function forgetAnswers({ table, role }: Replica, host: Host): void {
   if (role.kind === 'owner') role.dedupTable.forgetIdle(table.stamp, keptMs);
 }
 
-/** Whether the log has everything that would be checkpointed. With `raft`, an entry may be committed before the owner's own disk has it. */
+/** Whether all applied entries are durable in this slave's log. With `raft`, an entry may commit before that. */
 const isLogged = ({ table, durable }: Replica): boolean => table.applied.seq <= durable;
 
 /**
@@ -107,8 +109,8 @@ export const mayCheckpoint = (replica: Replica): boolean =>
   replica.table.checkpointing === undefined && !replica.table.hasLeftovers && isLogged(replica);
 
 /**
- * Whether log commits may stall for checkpoints, which is not so if checkpoints wait for the log. A damaged slave makes
- * no checkpoints but must still store votes, so it refuses entries instead (K2).
+ * Whether stalling log commits would let checkpoints catch up. It would not if a checkpoint is itself waiting for the
+ * log. A damaged slave makes no checkpoints but must still store votes, so it refuses entries instead (K2).
  */
 export const canCheckpointsRelieve = (replicas: readonly Replica[], host: Host): boolean =>
   host.damage === undefined && replicas.every(isLogged);
@@ -124,8 +126,8 @@ export function checkpointSome(replicas: readonly Replica[], host: Host): void {
 }
 
 /**
- * Up to this many partitions each get a comparison checkpoint per scrub interval. More take turns, since each costs a
- * transaction.
+ * With up to this many partitions, each makes one checkpoint per scrub interval for comparing replicas (K7). With more,
+ * the period grows in proportion, since each checkpoint costs a transaction.
  */
 const COMPARED_PARTITIONS = 32;
 

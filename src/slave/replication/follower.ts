@@ -2,12 +2,12 @@
  * The follower's half of replication: a follower stores what its source sends, once it has caught up. The source is
  * the owner, or the member that the replication protocol names (`protocol.ts`).
  *
- * A learner takes appends from the owner in the same way while its snapshot is being copied. It gives no leases.
+ * A learner (a replica being built) accepts appends in the same way while its snapshot is copied, but grants no leases.
  *
  * Invariants
- *   1. A replica takes entries only from its source in the adopted configuration, and none while it is fenced.
- *   2. Between a `position` and the `level` that answers it no append is taken. So a `level` that comes late or twice
- *      cuts off nothing that was acknowledged.
+ *   1. A replica accepts entries only from its source in the adopted configuration, and never while it is fenced.
+ *   2. After reporting the end of its log (`position`), a follower accepts no append until the source has answered
+ *      with the correct end (`level`). So a late or duplicate `level` truncates nothing that was acknowledged.
  */
 import type { Epoch, SlaveId } from '../../common/ids.ts';
 import {
@@ -39,14 +39,14 @@ import {
 import type { Learning } from './role.ts';
 
 /**
- * The lease times after which a follower reports a stalled catch-up. The source retries after one, so they do not
- * collide.
+ * A follower reports a stalled catch-up after this many lease durations. The source retries by itself after one lease
+ * duration, so the two retries do not collide.
  */
 const CATCH_UP_WAIT_LEASES = 4;
 
 /**
- * Handles a probe from this follower's source, or from an owner that seeks the best log. The probe gives the
- * configuration, and asks where the log ends.
+ * Handles a probe from this follower's source, or from a new owner that is looking for the most up-to-date log. The
+ * probe carries the configuration, and asks where this log ends.
  */
 export function onProbe(replica: Replica, { from, sentAt }: Sent, item: ProbeItem, host: Host): void {
   const { configuration, stamp } = item;
@@ -62,8 +62,8 @@ export function onProbe(replica: Replica, { from, sentAt }: Sent, item: ProbeIte
   const { role } = replica;
   if (role.kind !== 'follower' || isFenced(replica)) return;
   hearStamp(replica, stamp, host.now);
-  // Each position has a number of its own. Otherwise, when a probe comes twice, an old `level` could answer a new
-  // position.
+  // Number each `position` reply. Otherwise, after a duplicate probe, an old `level` could pass for the answer to a new
+  // `position`.
   role.rounds += 1;
   const round = role.rounds;
   // Only the source may stop this follower from taking appends, since only the source will bring it in sync again.
@@ -92,7 +92,7 @@ export function onProbe(replica: Replica, { from, sentAt }: Sent, item: ProbeIte
   });
 }
 
-/** The source says where the log ends. From here on this follower is in sync. */
+/** Handles a `level` message: merges its entries and, if it gives the log's end, truncates there and is in sync. */
 export function onCatchUp(replica: Replica, from: SlaveId, item: CatchUpItem, host: Host): void {
   const { role } = replica;
   if (role.kind !== 'follower' || role.catchUpRound !== item.round || !isOfSource(replica, from, item, host))
@@ -105,7 +105,7 @@ export function onCatchUp(replica: Replica, from: SlaveId, item: CatchUpItem, ho
   role.catchUpRound = undefined;
   role.isInSync = replica.hasCaughtUp = true;
   role.caughtUpTo = item.end.seq;
-  // The source may have missed what was acknowledged before, so it is told again.
+  // The source may have missed earlier acknowledgements, so acknowledge again.
   replica.committedTold = NOT_TOLD;
   acknowledge(replica, from, item.sentAt, host);
 }
@@ -139,8 +139,8 @@ interface Durable {
 }
 
 function ackDurable(replica: Replica, to: SlaveId, { seq, epoch, echo }: Durable, host: Host): void {
-  // If the replica was fenced or reconfigured in the meantime, the durable entries count for the fence's answer, not
-  // for the old owner.
+  // If the replica was fenced or reconfigured meanwhile, do not acknowledge to the old owner. The entries are reported
+  // in the answer to the fence instead.
   if (replica.fence !== epoch || isFenced(replica) || !isInSync(replica)) return;
   replica.durable = Math.max(replica.durable, seq);
   host.protocol.onStored(replica, { from: to, sentAt: echo }, host);
@@ -158,7 +158,7 @@ const isOfSource = (
 
 type Find = (item: AppendItem) => Replica | undefined;
 
-/** The writes of one turn of the source. They are acknowledged together, once they are durable. */
+/** Handles a batch of entries from the source. They are acknowledged together, once they are durable. */
 export function onAppend(
   find: Find,
   from: SlaveId,

@@ -1,17 +1,17 @@
 /**
- * Hard state: what a replica must make durable before telling others: its fence, its configuration, and the grow for
- * which it is a learner.
+ * Hard state is what a replica must make durable before telling other servers: its fence (the lowest epoch that it
+ * accepts), its configuration (epoch and members), and any "grow" (addition of a replica) in which it is the learner.
  *
  *     fence n     from now on no lease, read, write or append under an older epoch (F1, F2, N2)
  *     adopt c     this slave is a member of configuration c; its fence is c's epoch
  *     release     this slave is in no configuration: the fence stays, and so does what a member knew to be committed
- *     learn g     the partition is copied here for grow g: from nothing, or only what has changed
+ *     learn g     the partition is copied here for grow g: by a full sync or a partial resync
  *
- * A hard state only restricts, so it takes effect in memory at once. Others are told of it when it is durable.
+ * A change of hard state only restricts the replica, so it takes effect in memory at once. It is announced once
+ * durable.
  *
- * What a learner has copied survives a fence and a restart: the owner may have adopted the learner before the learner
- * heard of it, and then counts on that data. A copy from nothing is wiped when a configuration of epoch g or later leaves
- * this slave out.
+ * A learner's copied data survives a fence and a restart, because the owner may already have made it a member without
+ * its knowledge. The data of a full sync is wiped when a configuration of epoch g or later omits this slave.
  */
 import { seal, unseal } from '../../common/store/sealed.ts';
 import { type Epoch, epoch, type SlaveId } from '../../common/ids.ts';
@@ -45,15 +45,15 @@ import { atRest, type Learning, NEVER_MEMBER, newFollower, newOwner, type Role, 
 export interface HardState {
   readonly fence: Epoch;
   readonly configuration: Configuration;
-  /** The grow for which the partition is copied here; 0: none. Only the owner knows whether the copy is complete. */
+  /** The epoch of the grow that copies the partition here, or 0. Only the owner knows whether the copy is complete. */
   readonly learns: Epoch;
   /** Whether the copy for `learns` is a partial resync. */
   readonly isOnward?: true;
-  /** How often the partition was wiped here. What the tables' store holds of an earlier incarnation is void. */
+  /** How often the partition was wiped here. Stored tables of an earlier incarnation are ignored. */
   readonly incarnation: number;
   /** The furthest position of any log that was wiped here (R5). */
   readonly floor?: Position;
-  /** The previous members, if this owner has not yet opened with the new ones (R13). */
+  /** With `raft`, the previous member list, until this owner has begun to serve under the new list (R13). */
   readonly replaced?: readonly Member[];
   /** The last configuration that this slave was a member of, while it keeps the data from then (N6). */
   readonly former?: Configuration;
@@ -101,7 +101,7 @@ function standStill(replica: Replica, host: Host): void {
   const { waiting } = replica.reads;
   for (let read = waiting.shift(); read !== undefined; read = waiting.shift())
     host.out.answer(read.ticket, TRYAGAIN);
-  // Release blocked clients: another slave may serve their gateways before this one is the owner again (W14).
+  // Release blocked clients: another slave may become the owner and serve them in the meantime (W14).
   for (const waiter of waitersOf(replica)?.all ?? []) {
     waiter.blocked?.among.remove(waiter);
     host.out.answer(waiter.ticket, TRYAGAIN);
@@ -143,7 +143,7 @@ function meetPeers(replica: Replica, host: Host): void {
   replica.needed = (host.protocol.quorumOf?.(members.length) ?? members.length) - 1;
 }
 
-/** Whether the data here was forfeited (N5): its last entry is older than the partition's new start. */
+/** Whether the local data predates an operator's reset of the lost partition (a forfeit, N5). */
 const isOfBefore = ({ log, table }: Replica, { since = NO_GROW }: Configuration): boolean =>
   log.end.epoch < since && (log.end.seq > 0 || table.count > 0 || isDirty(table));
 
@@ -166,8 +166,8 @@ export function peersOf({ members }: Configuration, host: Host): Map<SlaveId, Pr
 }
 
 /**
- * Adds the learner to the members (G2). The partition stays open, and what the other members have acknowledged still
- * counts. Their leases do not (P2).
+ * Adds the learner to the members (G2). The partition stays open. The other members' acknowledgements remain valid, but
+ * their leases do not (P2).
  */
 export function adoptLarger(replica: Replica, configuration: Configuration, host: Host): void {
   const { role } = replica;
@@ -203,9 +203,8 @@ export function fence(
     persist(replica, host);
   }
   whenDurable(host, () => {
-    // This may be a repeated fence, which arrives when the configuration that it led to is already in force. Nobody
-    // waits for the answer then. And the end of the log may not be durable: this replica takes entries again, as the
-    // owner or as a learner.
+    // A duplicate fence may arrive after the resulting configuration has taken effect. Do not answer it: nobody waits
+    // for the answer, and the log's end may not be durable, since this replica is accepting entries again.
     if (replica.fence !== number || !isFenced(replica) || learningOf(replica) !== undefined) return;
     replica.durable = replica.log.end.seq;
     const { partition, log, configuration, given } = replica;
@@ -225,8 +224,9 @@ export function fence(
 }
 
 /**
- * A configuration without this slave is in force. A former member keeps its committed data, so that it lacks only the
- * changes if it returns (G4). So does a learner in a partial resync. Half a snapshot is wiped (G5).
+ * Leaves the partition, because a configuration without this slave has taken effect. A former member keeps its
+ * committed data, so that a partial resync suffices if it returns (G4). So does a learner in a partial resync. An
+ * incomplete snapshot is wiped (G5).
  */
 export function release(replica: Replica, number: Epoch, host: Host): void {
   const isWhole = isMember(replica) || canResume(replica);
@@ -238,7 +238,7 @@ export function release(replica: Replica, number: Epoch, host: Host): void {
     raiseFloor(replica);
     cutAfter(replica, replica.committed, host);
   }
-  // A new member that has heard of no commit yet holds a snapshot, but knows no position that it could offer (G4).
+  // A new member that has applied no entry yet has a snapshot, but no log position to resume from (G4).
   if (!isWhole || replica.table.applied.seq === 0) startAnew(replica, START, host);
   leaveConfiguration(replica);
   replica.role = { kind: 'absent', retiredAt: host.now };
@@ -251,7 +251,7 @@ export function discard(replica: Replica, host: Host): void {
   persist(replica, host);
 }
 
-/** The fence and the leases given stay on record. */
+/** Forgets the configuration and the peers, but keeps the fence and the record of granted leases. */
 function leaveConfiguration(replica: Replica): void {
   replica.configuration = NEVER_FOUNDED;
   replica.peers = new Map();
@@ -267,7 +267,10 @@ function giveUpAll(replica: Replica, host: Host): void {
   }
 }
 
-/** To be called before a log is wiped or shortened that this slave may have acknowledged as a member (R5). */
+/**
+ * Remembers the log's end for elections (R5). Call it before wiping or truncating entries that this slave may have
+ * acknowledged as a member.
+ */
 function raiseFloor(replica: Replica): void {
   const { role, log, floor } = replica;
   if (role.kind !== 'learner' && comparePositions(log.end, floor) > 0)
@@ -297,7 +300,7 @@ export function learn(replica: Replica, learning: Learning, base: Position, host
   beLearner(replica, learning, host);
 }
 
-/** Becomes a learner that keeps what it held as a member, and takes the log since then. */
+/** Becomes a learner in a partial resync, keeping the data from its time as a member. */
 export function learnOnward(replica: Replica, learning: Learning, host: Host): void {
   invariant(canResume(replica), 'what a learner leads on from is whole');
   standStill(replica, host);
@@ -310,8 +313,7 @@ export function learnOnward(replica: Replica, learning: Learning, host: Host): v
 function beLearner(replica: Replica, learning: Learning, host: Host): void {
   replica.former = undefined;
   leaveConfiguration(replica);
-  // News of a configuration before the one that it is to join may still be on its way. It must not make this slave a
-  // member again (N2).
+  // Raise the fence, so that a late announcement of an older configuration cannot make this slave a member again (N2).
   if (replica.fence < learning.base) replica.fence = learning.base;
   replica.role = { kind: 'learner', learns: learning.grow, isOnward: learning.isOnward, learning };
   persist(replica, host);

@@ -1,11 +1,11 @@
 /**
- * News: notifications of changed keys, and of what marked commands have read (M10), delivered in order after the
- * commit. They are collected only while there are listeners.
+ * Collects notifications ("news") of changed keys, and of the keys read under CLIENT TRACKING (M10). They are delivered
+ * in order after the commit, and collected only while there are listeners.
  *
- *     command ─► entry, and its events in Redis' words ─► … ─► committed ─► told
+ *     command ─► log entry and keyspace events ─► … ─► committed ─► delivered
  *
- * The events are neither in the log nor sent to followers. A follower says only that a key has changed, for the clients that
- * have read it there. What a new owner finds in its predecessor's log it reports as `set` or `del`.
+ * Keyspace events are neither logged nor replicated. A follower reports only that a key has changed, to invalidate its
+ * clients' caches. A new owner reports the entries of its predecessor as `set` or `del`.
  */
 import { isSwap, UNSWAPPED } from '../../redis/keyspace/database-map.ts';
 import { addAll } from '../../common/util/add-to.ts';
@@ -67,7 +67,7 @@ export class News {
     return last;
   }
 
-  /** The entry is committed here, so its changes can be told. */
+  /** Queues the notifications for an entry that has been committed. */
   settle(entry: Entry, isOwner: boolean, map = UNSWAPPED): void {
     const drafted = this.#draftedAt(entry.partition, entry);
     if (!(isOwner && drafted?.isWhole === true) && (isOwner || this.isOfFollowers)) {
@@ -78,7 +78,7 @@ export class News {
       addAll(this.#told, isOwner ? drafted.changes : drafted.changes.filter(isReport));
   }
 
-  /** The changes noted for this entry. They are forgotten here, with those of all entries before it. */
+  /** Removes and returns the changes noted for this entry. Changes of earlier entries are discarded. */
   #draftedAt(partition: Partition, at: Position): Drafted | undefined {
     const drafted = this.#drafted.get(partition);
     if (drafted === undefined) return undefined;

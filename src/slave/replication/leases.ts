@@ -1,15 +1,17 @@
 /**
- * Leases: "until T after you asked, I join no configuration of this partition without you".
+ * Leases. A lease is a member's promise: "for the lease duration T after your request, I will join no configuration of
+ * this partition that excludes you".
  *
  *     asker   ping, sent at 0 ───►                      relies on it until T, less the drift
  *     giver                       ◄─── pong, given at g  keeps it until g + T
  *
- * The giver keeps a lease longer than the asker relies on it, however slow the network is. Acknowledgements and
- * positions are leases, too, so an owner that writes never needs to ping (P3).
+ * The giver honours a lease for longer than the asker relies on it, however slow the network is. `ack` and `position`
+ * messages also grant leases, so an owner that is writing never needs to ping (P3).
  *
  * Invariants
  *   1. A lease counts only for the epoch under which it was given (P2). A new configuration makes all leases held void.
- *   2. A fenced replica gives no lease and relies on none (F2). Those that it gave before stay on record (F1).
+ *   2. A fenced replica neither grants nor uses leases (F2). It still remembers the leases that it granted before
+ *      (F1).
  */
 import { addTo } from '../../common/util/add-to.ts';
 import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
@@ -33,7 +35,7 @@ import { hearStamp, type Host, isFenced, isMember, isOpen, type Replica, stampNo
 export function give(replica: Replica, to: SlaveId, host: Host): boolean {
   const mayGive = isMember(replica) && !isFenced(replica) && replica.durableFence === replica.fence;
   if (!mayGive || !replica.peers.has(to)) return false;
-  // Where members elect their owner, a lease binds the giver to the owner alone (R2).
+  // With elections, only a lease to the owner is recorded, since only that lease restricts voting (R2).
   const isBinding = host.protocol.elections === undefined || replica.configuration.members[0]?.slave === to;
   if (isBinding) replica.given.set(to, after(host.now, host.leaseMs));
   return true;
@@ -42,7 +44,7 @@ export function give(replica: Replica, to: SlaveId, host: Host): boolean {
 /** The `echo` of an acknowledgement that grants no lease. */
 export const NO_ECHO = -1;
 
-/** Gives the next lease to a member that is in sync with this one. */
+/** Renews a member's lease, unless that member is an unhealthy owner that should be replaced. */
 export const giveAgain = (replica: Replica, to: SlaveId, host: Host): boolean =>
   !isToBeReplaced(replica, to, host) && give(replica, to, host);
 
@@ -92,7 +94,7 @@ function heldByEnough({ peers, needed }: Replica): Instant {
   return least;
 }
 
-/** All leases held are void after a fence, a new configuration or a sleep (P5). */
+/** Voids all leases held, after a fence, a new configuration or a system suspend (P5). */
 export function dropHeld(replica: Replica): void {
   for (const progress of replica.peers.values()) progress.heldUntil = NEVER;
   replica.authorityUntil = isFenced(replica) ? NEVER : heldByEnough(replica);
@@ -158,7 +160,7 @@ export function onPong(find: Find, from: SlaveId, pong: PeerMessage & { kind: 'p
   }
 }
 
-/** To whom this slave has given leases, and how long each still runs: for the answer to a fence (F1). */
+/** The holders and remaining durations of the leases that this slave has granted, for its answer to a fence (F1). */
 export function leasesGiven(replica: Replica, now: Instant): readonly { slave: SlaveId; ms: number }[] {
   return [...replica.given]
     .filter(([, until]) => until > now)

@@ -1,6 +1,6 @@
 /**
- * Frees the space of tables that were wiped or flushed (`tables/generations.ts`). One commit is under way at a time, so checkpoints
- * get their turn in between. A damaged slave deletes nothing (K2).
+ * Deletes the records of tables that were wiped or flushed (`tables/generations.ts`). Only one deleting commit runs at
+ * a time, so that checkpoints can run in between. A slave with a damaged store deletes nothing (K2).
  */
 import { clearingJob, deletionsOf, type Slice } from '../tables/clearing.ts';
 import type { Leftovers } from '../tables/tables.ts';

@@ -1,4 +1,4 @@
-/** What a member knows about another member of its configuration, or an owner about its learner. */
+/** The replication progress and lease state that a replica tracks for each other member, and an owner for a learner. */
 import { type Instant, NEVER } from '../../common/time.ts';
 import type { Member } from '../../common/view.ts';
 import type { PositionItem } from '../peers/messages.ts';
@@ -13,14 +13,14 @@ interface Flow {
 
 export interface Progress {
   readonly member: Member;
-  /** Up to here the member holds our log durably, and so do all members that take the log from it. */
+  /** The last sequence number that is durable at the member, and at all members that it forwards the log to. */
   acked: number;
-  /** Up to here the log was sent. Kept up to date only where that can be less than the whole log (`chain`, `raft`). */
+  /** The last sequence number sent. Maintained only by protocols in which sending can lag (`chain`, `raft`). */
   sent: number;
   readonly flow: Flow;
   /** Entries are sent only while streaming. Before that the member is asked where its log ends (W3). */
   state: 'probing' | 'streaming';
-  /** When the member was last probed, or got something to acknowledge after a pause. */
+  /** When the member was last probed, or was sent its first entry after being fully caught up. */
   probedAt: Instant;
   /** The last probe: when it was sent, and how much the member had acknowledged by then. */
   probe: { readonly sentAt: Instant; readonly acked: number };

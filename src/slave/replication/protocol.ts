@@ -7,13 +7,14 @@
  *     two-phase   owner ──► every follower             as in successor; before each write, all members vote
  *     raft        owner ──► every follower             a majority is enough, and the members elect their owner
  *
- * The protocols share everything else. A new owner finds the best log, and a sender brings a member in sync before it
- * streams (`owner.ts`). A receiver stores the log durably (`follower.ts`). Fences, leases and growing are the same.
+ * The protocols share everything else. A new owner finds the most up-to-date log, and a sender syncs a member before
+ * streaming to it (`owner.ts`). A receiver stores the log durably (`follower.ts`). Fences, leases and adding replicas
+ * also work alike.
  *
- * The rest of the slave's state machine asks these methods, too. All other code goes by the traits in
+ * Only the slave's state machine calls these methods. All other code uses the protocols' traits in
  * `common/replication.ts`. `protocols.ts` lists the protocols.
  *
- * The types of a replica and its host refer to the protocol, so they are type parameters here.
+ * `Replica` and `Host` are type parameters to avoid an import cycle: their types refer to the protocol.
  */
 import type { Epoch, Key, SlaveId } from '../../common/ids.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -38,26 +39,23 @@ export interface Sent {
 }
 
 export interface Protocol<Replica, Progress, Host> {
-  /** The member from which `slave` takes its log, or undefined if `slave` is the owner. */
+  /** The member from which `slave` receives the log, or undefined if `slave` is the owner. */
   sourceOf(configuration: Configuration, slave: SlaveId): SlaveId | undefined;
-  /** The members that take their log from this replica. */
+  /** The members to which this replica sends the log (its sinks). */
   sinksOf(replica: Replica, host: Host): Iterable<Progress>;
   /** The last entry that may be sent to the sinks. */
   sendableOf(replica: Replica): number;
-  /** The owner has appended an entry to its log. It is on its way to the disk. */
+  /** Called when the owner has appended an entry to its log, before the entry is durable. */
   onProposed(replica: Replica, item: AppendItem, host: Host): void;
-  /** More of the log is durable here. `taken`, at a follower: the frame that brought the last of it. */
+  /** Called when more of the local log is durable. At a follower, `taken` is the frame with the last such entry. */
   onStored(replica: Replica, taken: Sent | undefined, host: Host): void;
-  /** One of the sinks has acknowledged more. */
+  /** Called when a sink has acknowledged more entries. */
   onAcked(replica: Replica, sink: Progress, host: Host): void;
-  /** Time has passed, or the partition was opened. */
+  /** Called on timer ticks, and when the partition opens to clients. */
   onTick(replica: Replica, host: Host): void;
   /** Whether this follower may answer a READONLY client's request that came at `since`. */
   mayReadFollower(replica: Replica, now: Instant, since: Instant): boolean;
-  /**
-   * Defined if followers answer reads as strongly as the owner does (`reads.ts`). Otherwise their answers may be a moment
-   * old.
-   */
+  /** Defined if followers serve linearizable reads (`reads.ts`). Otherwise their replies may be slightly stale. */
   readonly strongReads?: StrongReads<Replica, Host>;
   /** Defined if all members vote on writes before these are evaluated. */
   readonly voting?: Voting<Replica, Host>;
@@ -73,12 +71,12 @@ export interface Elections<Replica, Host> {
   dueAt(replica: Replica, host: Host): Instant;
   /** Checks election timeouts: a follower's for a silent owner, and an owner's for silent followers. */
   look(replica: Replica, host: Host): void;
-  /** This slave is the owner under a new epoch, and is going to bring the others in sync. */
+  /** Called when this slave has become the owner under a new epoch, before it syncs the other members. */
   onElected(replica: Replica, host: Host): void;
   /** Handles another slave's request for a vote. */
   onCandidacy(replica: Replica, from: SlaveId, item: CandidacyItem, host: Host): void;
   onSupport(replica: Replica, from: Member, item: SupportItem, host: Host): void;
-  /** The owner of this epoch has closed for good, and this slave is to take its place. */
+  /** Handles a leadership transfer: the owner of this epoch has stepped down, and asks this slave to campaign. */
   onTakeOver(
     replica: Replica,
     from: SlaveId,
@@ -87,9 +85,9 @@ export interface Elections<Replica, Host> {
   ): void;
   /** Rejects a message from an older epoch, and tells its sender the epoch known here (R12). */
   refuse(replica: Replica, to: SlaveId, epoch: Epoch, host: Host): void;
-  /** The coordination server requests other members, or another owner. */
+  /** Handles the coordination server's request to change the members or the owner. */
   onMembersRequest(replica: Replica, membersRequest: MembersRequest, host: Host): void;
-  /** A learner has everything, and may become a member. */
+  /** Makes a caught-up learner a member, if possible. */
   admit(replica: Replica, grow: Grow, host: Host): void;
 }
 
@@ -107,7 +105,7 @@ export interface Voting<Replica, Host> {
   onVote(replica: Replica, from: SlaveId, item: VoteItem, host: Host): void;
 }
 
-/** How a member that answers strong reads learns what is committed when other members may know more. */
+/** Linearizable reads at a member whose commit position may lag behind that of other members. */
 export interface StrongReads<Replica, Host> {
   /**
    * Whether nobody can have seen newer versions of these keys than those committed here. An empty list means all keys.
@@ -121,10 +119,10 @@ export interface StrongReads<Replica, Host> {
   onVersion(replica: Replica, askedAt: number, item: CommitItem, host: Host): void;
 }
 
-/** A read that waits to hear what is committed. */
+/** A read that is waiting to learn the commit position. */
 export interface Asked<Host> {
   readonly ticket: number;
-  /** When the log is committed up to here, so is everything that this read may have to show. */
+  /** The read can be answered at the latest once the log is committed up to this sequence number. */
   readonly seq: number;
   readonly at: Instant;
   /**

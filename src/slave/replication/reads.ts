@@ -5,13 +5,12 @@
  *     one does                                dirty: the member that is the first to know is asked how far the log is
  *                                             committed, and the read is answered from what is committed then
  *
- * Which member is the first to know depends on the protocol: in a chain it is the last one. A write that a client has
- * seen or was told of is in the log of every member. So what is clean here is the latest version, unless a
- * configuration without this member has begun. Live leases from all other members rule that out; they are checked after
- * the read (P4).
+ * The protocol determines which member learns of commits first; in a chain it is the tail. Any write that a client has
+ * seen, or had acknowledged, is in every member's log. So a clean key has its latest version here, unless this member
+ * has been removed. Live leases from all other members rule that out; they are checked after the read (P4).
  *
- * An answer about what is committed counts only for its own epoch, and only if the question was sent after the read
- * came.
+ * The reply to a commit query is valid only for its own epoch, and only for reads that arrived before the query was
+ * sent.
  */
 import { DATABASE_MAP_KEY, FLUSH_KEY } from '../../redis/keyspace/database-map.ts';
 import type { Key, SlaveId } from '../../common/ids.ts';
@@ -23,9 +22,7 @@ import type { CommitItem, EpochItem } from '../peers/messages.ts';
 import type { Asked, Sent, StrongReads } from './protocol.ts';
 import { type Host, isConfirmed, isFenced, isInSync, isCaughtUp, type Replica } from './replica.ts';
 
-/**
- * How long to wait for an answer before asking again. A frame may be lost, or another member may be the one to ask now.
- */
+/** The retry interval of a commit query. A frame may have been lost, or the member to ask may have changed. */
 const ASK_AGAIN_MS = 50;
 
 /** How much of the log one read may search for its keys. */
@@ -68,9 +65,9 @@ export class ReadsAnywhere implements StrongReads<Replica, Host> {
   }
 
   /**
-   * Whether this member is the first to know what is committed, and does know it already. A follower does once it has
-   * committed everything that it was last brought in sync with, and the owner once it is open. Before that, members
-   * that are gone may have shown clients more than this one knows to be committed.
+   * Whether this member's commit position is authoritative. It must be the member that learns of commits first. A
+   * follower must also have committed the log of its last catch-up, and an owner must be serving. Before that, former
+   * members may have shown clients entries that this member does not know to be committed.
    */
   #knowsFirst({ configuration, role, committed }: Replica, { self }: Host): boolean {
     if (this.#firstToKnow(configuration) !== self.slave) return false;

@@ -1,9 +1,9 @@
 /**
  * Crash recovery: reads a slave's hard state, its tables and its write-ahead log back from its stores.
  *
- * Everything is checked before it is used (I5): records against their sums, and log entries against those before them.
- * The data is kept, but nothing is served yet. An owner waits for a new epoch (F5), a follower for a probe, and a learner
- * for news whether it was adopted. Only a learner that had not begun is wiped.
+ * Everything is verified before use (I5): records against their table's count and digest, and log entries against their
+ * predecessors. Nothing is served yet: an owner waits for a new epoch (F5), a follower for a probe, and a learner (a
+ * replica being built) to learn whether it has become a member. Only a learner without any stored data is wiped.
  */
 import type { Partition } from '../../common/ids.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
@@ -23,9 +23,9 @@ import { unlessBroken } from './table-damage.ts';
 const PART = { records: 1_024, bytes: 16 << 20 };
 
 /**
- * Fills a fresh state from its stores; `store` is the one of the log.
- * With damaged records in a table, the slave starts as damaged (K2).
- * @throws BrokenStore if anything else in them is not what was written.
+ * Fills a fresh state from the WAL store (`store`) and the table store. If a table has damaged records, the slave
+ * starts in the damaged state (K2).
+ * @throws BrokenStore if anything else in the stores is corrupt.
  */
 export function recover(state: State, store: OrderedStore): void {
   const { host } = state;
@@ -47,7 +47,7 @@ export function recover(state: State, store: OrderedStore): void {
   recallCommitted(state, store);
 }
 
-/** Applies the commit mark to members only. A replica that has left since the mark has truncated its log. */
+/** Restores the saved commit positions, for members only. A replica that has since left has truncated its log. */
 function recallCommitted({ replicas, host }: State, store: OrderedStore): void {
   for (const [partition, position] of readCommitMark(store)) {
     const replica = replicas[partition];
@@ -94,8 +94,8 @@ function sinceReset(items: readonly LogItem[]): readonly LogItem[] {
 }
 
 /**
- * Leaves out entries that were cut off later. They need not continue the log: entries before them may be gone, because
- * records of cut-off entries are dropped without waiting for a checkpoint.
+ * Filters out entries that were truncated later. Replaying them could hit a gap, because WAL records of truncated
+ * entries are dropped without waiting for a checkpoint.
  */
 function withoutCut(items: readonly LogItem[]): readonly LogItem[] {
   const cutAfter = new Map<Partition, number>();
@@ -117,15 +117,15 @@ function recallItem(state: State, item: LogItem, unbegun: ReadonlySet<Replica>):
     throw new BrokenStore(
       `the write-ahead log has entries of partition ${index}, which this store never joined`,
     );
-  // Skip a learner whose log continues a snapshot of which nothing has arrived.
+  // Skip a learner that has log entries, but has stored no part of the snapshot that they build on.
   if (unbegun.has(replica)) return;
   if (item.kind === 'entry') recallEntry(replica, item.entry);
   else replica.log.reset({ epoch: item.epoch, seq: item.seq });
 }
 
 /**
- * Appends an entry from the disk. The first ones may be older than what the table holds. An entry whose place is taken
- * replaces the one there, and cuts off everything after it.
+ * Appends an entry read from the WAL. The first entries may be older than the table's checkpoint. An entry with an
+ * existing sequence number replaces the old entry, and truncates everything after it.
  */
 function recallEntry(replica: Replica, entry: Entry): void {
   const { log } = replica;
@@ -158,6 +158,6 @@ function startFromLogAndTable(replica: Replica, state: State): void {
   replica.committed = replica.committedTold = table.checkpointed.seq;
   const last = log.entryAt(log.end.seq);
   hearStamp(replica, last === undefined ? table.stamp : last.stamp, state.host.now);
-  // A former member has cut off all that it did not know to be committed (G4).
+  // A former member has truncated its log to the committed entries, so all remaining entries apply (G4).
   if (replica.role.kind === 'absent') advance(replica, log.end.seq, state.host);
 }

@@ -1,14 +1,14 @@
 /**
- * Renewal: the leases of all partitions that two slaves share, in a few bytes.
+ * Renews the leases of all partitions that two slaves share, with one small message.
  *
  *     asker   renew: "as before, and partition 12 under epoch 9"  ───►   giver
  *             relies on all of them but 30                  ◄─── renewed: "all but 30"
  *
- * Both ends keep the *roll* of their link: for which partitions the asker wants leases, and under which epoch. A renewal
- * names what has changed since the last one that was answered. So if one is lost or overtaken, the next one makes up for
- * it. What a lease is, and when it may be given, is in `leases.ts`.
+ * Both ends of a link keep a *roll*: the list of partitions, with their epochs, for which the asker wants leases. A
+ * renewal carries only the changes since the last answered renewal, so the next renewal makes up for a lost or
+ * reordered one. Leases themselves are described in `leases.ts`.
  *
- * Invariant: an answer covers a partition only if the asker has changed nothing about it since that renewal was sent.
+ * Invariant: a reply grants a partition's lease only if its roll entry is unchanged since that renewal was sent.
  */
 import { epoch, type Partition, type SlaveId } from '../../common/ids.ts';
 import { type Instant, instant, NEVER, stamp } from '../../common/time.ts';
@@ -25,7 +25,7 @@ const UNANSWERED_MAX = 3;
 /** A bound on the rounding error of times since 1970, which are doubles. */
 const ROUNDING_MS = 0.001;
 
-/** A new link has two empty rolls. */
+/** Resets the rolls of both directions, for a new link. */
 export function forgetRolls({ rolls }: Host, peer: SlaveId): void {
   rolls.ours.delete(peer);
   rolls.theirs.delete(peer);
@@ -66,8 +66,8 @@ function wantLease({ byPartition }: WantedLeases, replica: Replica, lead: number
 }
 
 /**
- * How far the partition's clock is ahead of ours, in whole milliseconds. So it hardly ever changes, and the peer knows
- * the partition's time at every renewal (W4).
+ * How far the partition's clock is ahead of our monotonic clock. The peer derives the partition's time from this offset
+ * at every renewal (W4). It is rounded to whole milliseconds, so that it seldom needs resending.
  */
 function leadOf(replica: Replica, host: Host): number {
   const lead = Math.ceil(stampNow(replica, host) - host.now - ROUNDING_MS);

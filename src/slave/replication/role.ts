@@ -1,12 +1,11 @@
 /**
- * The role that a replica has in its partition. Each role has only the fields that mean something in it.
+ * The roles of a replica in its partition, each with its own state.
  *
  *     absent ──── copied to ────► learner ──── adopted ───► follower ◄──── configured ────► owner
  *       ▲                                                     │                            │
  *       └───────────── a configuration without this slave ────┴────────────────────────────┘
  *
- * Only `hard-state.ts` gives a replica another role. A fence leaves the role as it is, and stops what the replica does in it
- * (`atRest`).
+ * Only `hard-state.ts` changes a replica's role. A fence keeps the role, but stops all its activity (`atRest`).
  */
 import type { Throttle } from '../migration/throttle.ts';
 import type { ColdRanges } from '../tables/cold-ranges.ts';
@@ -37,19 +36,19 @@ export interface Absent {
 /** A replica that is receiving a copy of the partition, and will become a member. */
 export interface Learner {
   readonly kind: 'learner';
-  /** The grow for which the data was copied. */
+  /** The epoch of the replica addition (`Grow`) for which the data was copied. */
   readonly learns: Epoch;
-  /** Whether this is a partial resync from the learner's old data, which is then complete at every entry. */
-  readonly isOnward: boolean;
   /**
-   * The copy in progress. Undefined after a fence or a restart: the learner takes nothing more, and keeps what it has.
+   * Whether this is a partial resync on top of the learner's old data. The data is then consistent after every entry.
    */
+  readonly isOnward: boolean;
+  /** The copy in progress. Undefined after a fence or a restart: the learner keeps its data, but accepts no more. */
   readonly learning: Learning | undefined;
 }
 
 export interface Follower {
   readonly kind: 'follower';
-  /** Whether the source has said where the log ends. Until then the follower takes no entries and answers no reads. */
+  /** Whether the sending member has confirmed the log's end. Until then the follower accepts no entries or reads. */
   isInSync: boolean;
   /** The number of `position` messages sent. Each has its own round number, even if a probe came twice. */
   rounds: number;
@@ -57,15 +56,15 @@ export interface Follower {
   catchUpRound: number | undefined;
   /** Since when the follower has waited for the answer to `catchUpRound`, or for its next part. */
   waitingSince: Instant;
-  /** Where the log ended when it was last brought in sync. Other members may know that more of it is committed. */
+  /** The log's end at the last catch-up. Other members may already treat entries up to there as committed. */
   caughtUpTo: number;
 }
 
 export interface Owner {
   readonly kind: 'owner';
   /**
-   * `closed` until a configuration names this start of the process, `catching-up` while all members are brought in sync
-   * with the best log.
+   * `closed` until a configuration names this run of the process; `catching-up` while the members are synced to the
+   * most up-to-date log; `open` while clients are served.
    */
   phase: 'closed' | 'catching-up' | 'open';
   /** Whether every acknowledged write is committed here, and no configuration with another owner is known (P7). */
@@ -82,9 +81,9 @@ export interface Owner {
   quiesce: { readonly number: Epoch; readonly until: Instant } | undefined;
   /** The target of a leadership transfer, which happens once no writes are in flight (`raft/members.ts`). */
   heir: { readonly slave: SlaveId; readonly until: Instant } | undefined;
-  /** How this owner began the epoch for which it was last elected (N6). */
+  /** The epoch of this owner's last election, and the log position and time at which that epoch began (N6). */
   elected?: { readonly epoch: Epoch; readonly opening: Opening };
-  /** Requests wait until less of the log is on its way to the followers. */
+  /** Whether requests are waiting because too many log bytes are unacknowledged. */
   isCongested: boolean;
   /** The answers to gateways' writes, including those of earlier owners and those not committed yet (E2). */
   dedupTable: DedupTable;
@@ -113,7 +112,7 @@ export interface Clearing {
 export interface Ballot {
   readonly epoch: Epoch;
   readonly number: number;
-  /** When the members were first asked. The vote is on the writes that had come by then. */
+  /** When votes were first requested. The ballot covers the writes that had arrived by then. */
   readonly askedAt: Instant;
   /** When the members that have not voted were last asked. */
   remindedAt: Instant;
@@ -125,16 +124,14 @@ export interface Grow {
   readonly epoch: Epoch;
   readonly base: Epoch;
   readonly learner: Progress;
-  /** The nonce of the learner's start, if the coordination server named it. */
+  /** Identifies the run of the learner's process, if the coordination server named it. */
   readonly start: string | undefined;
   /** A dead member that the learner replaces (`raft/members.ts`). */
   instead: Member | undefined;
   mode: CopyMode;
   /** Where the learner's log begins. */
   begin: Position;
-  /**
-   * Up to here the log was sent. Until the learner has caught up, new entries are not sent to it as they are written.
-   */
+  /** The last sequence number sent to the learner. New entries are streamed to it only once it has caught up. */
   sent: number;
   stage: 'copying' | 'catching-up' | 'adopting';
   /** The number of the part that is under way; -1: the learner has not begun. */
@@ -151,7 +148,7 @@ export interface Grow {
   /** Whether the next part is waiting for its turn (`migration/pace.ts`). */
   isWaiting: boolean;
   askedAt: Instant;
-  /** When the log began to be sent. Acknowledgements of anything earlier belong to another attempt. */
+  /** When sending of the log began. Acknowledgements of earlier frames belong to a previous attempt. */
   streamedAt: Instant;
   /** When the learner last made progress. */
   progressAt: Instant;
@@ -164,7 +161,7 @@ export interface Grow {
   readonly throttle: Throttle;
 }
 
-/** The learner's side (`migration/receiver.ts`). */
+/** The learner's side of copying a partition (`migration/receiver.ts`). */
 export interface Learning {
   readonly grow: Epoch;
   readonly base: Epoch;
@@ -222,7 +219,7 @@ export const waitersOf = ({ role }: { readonly role: Role }): Waiters | undefine
 export const watchedKeysOf = ({ role }: { readonly role: Role }): WatchedKeys | undefined =>
   role.kind === 'owner' && role.watchedKeys?.isEmpty === false ? role.watchedKeys : undefined;
 
-/** The same role, with everything stopped that was under way in it. */
+/** Returns the role with all its activity in progress cancelled. */
 export function atRest(role: Role): Role {
   switch (role.kind) {
     case 'absent':

@@ -1,12 +1,12 @@
 /**
- * Rolls: for which partitions leases are wanted on a link, and under which epoch. Each end of a link remembers what it
- * wants, and what the other end does (`renewal.ts`).
+ * A "roll" lists the partitions, with their epochs, for which one slave requests leases from a peer. Each slave keeps
+ * its own roll and the peer's roll for every link (`renewal.ts`).
  */
 import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
 import type { Instant } from '../../common/time.ts';
 import type { RenewItem } from '../peers/messages.ts';
 
-/** What the asker wants for a partition. */
+/** A lease that this slave requests for one partition. */
 export interface WantedLease {
   readonly partition: Partition;
   /** 0 if the lease is no longer wanted. */
@@ -17,14 +17,14 @@ export interface WantedLease {
   meantAt: Instant;
 }
 
-/** What we want of a peer. */
+/** The leases that this slave requests from a peer. */
 export interface WantedLeases {
   /** The send time of the newest renewal that the peer has answered, or -1 if there is none. */
   answeredAt: Instant;
   readonly byPartition: (WantedLease | undefined)[];
 }
 
-/** What a peer wants of us. */
+/** The leases that a peer requests from this slave. */
 export interface Heard {
   /** When the last renewal was sent, by the peer's clock. */
   sentAt: number;

@@ -1,12 +1,12 @@
 /**
- * `successor` replication, Piazza's own: primary to backups, after PacificA (Lin et al., 2008).
+ * `successor` replication: Piazza's primary-backup protocol, based on PacificA (Lin et al., 2008).
  *
  *     owner ── entry, while its own disk still writes ──► every follower
  *           ◄── held durably ────────────────────────────
  *           ── committed, with the next entry ──────────►
  *
- * One hop out and one back, however many replicas there are. Only the owner knows at once what is committed, so it alone
- * answers strong reads. A follower learns it a little later, and answers clients that accept that (READONLY).
+ * A write takes one round trip, however many replicas there are. Only the owner knows at once what is committed, so it
+ * alone serves linearizable reads. Followers lag slightly, and serve only clients that accept stale reads (READONLY).
  */
 import { settleOwner, tellCommitted } from './owner.ts';
 import { giveAgain, NO_ECHO } from './leases.ts';

@@ -1,7 +1,9 @@
 /**
- * Notes that a read of the tables has met damage (K2). From then on the slave stores no checkpoint, so its WAL stays.
+ * Records corruption that a read of the tables has found (K2). From then on the slave stores no checkpoints, so its WAL
+ * is preserved.
  *
- * Whoever reads a table catches `BrokenStore` where nothing is half done, and calls this. It may be outside a step.
+ * Code that reads a table catches `BrokenStore` at a point where its own state is consistent, and calls these
+ * functions. They may be called outside a step of the state machine.
  */
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { TableScrub } from '../tables/table-scrub.ts';
@@ -11,7 +13,7 @@ import type { Host, Replica } from './replica.ts';
 /** Limits the description of the damage, which is sent with each registration. */
 const WHY_LENGTH_MAX = 512;
 
-/** `table` is undefined if it is not known which table is damaged, if any. The scrub finds that out. */
+/** Marks the slave as damaged. `table` is undefined if the affected table is unknown; the scrub then looks for it. */
 export function noteDamage(host: Host, table: Table | undefined, why: string): void {
   host.damage ??= {
     why: why.slice(0, WHY_LENGTH_MAX),
@@ -36,7 +38,7 @@ export const isSalvaged = ({ damage }: Host): boolean => damage?.isSalvaged === 
 
 /**
  * Whether a damaged replica must refuse entries, since no checkpoint frees its memory. A follower still accepts entries
- * up to the first of a new epoch. Otherwise no owner could open with the member list that replaces this follower (R13).
+ * up to the first of a new epoch, because the membership change that replaces it needs that entry to commit (R13).
  */
 export const isOutOfRoom = ({ log, configuration, role }: Replica, { damage }: Host): boolean =>
   damage?.isFull === true && (role.kind === 'learner' || log.end.epoch === configuration.epoch);
@@ -62,8 +64,8 @@ export function unlessBroken<Result>(
 }
 
 /**
- * Begins a pass of the scrub over the table, or goes on with it. `table.scrub` is undefined when it is over. Returns what is left of
- * the budget.
+ * Starts or continues a scrub (integrity scan) of the table, and returns the remaining budget. Resets `table.scrub`
+ * when the scan is over.
  */
 export function advanceScrub(table: Table, budget: number, host: Host): number {
   const pass = (table.scrub ??= new TableScrub(table.id));

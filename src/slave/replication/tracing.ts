@@ -1,5 +1,5 @@
 /**
- * Traced writes: when the log entry of each reached the members.
+ * Write tracing: records when a write's log entry reaches each replica.
  *
  * A write is traced at its client's request, or as a latency sample. A partition traces only a few at a time; other
  * writes run normally, untraced.
@@ -11,7 +11,7 @@ import { after, type Instant } from '../../common/time.ts';
 /** The most writes that a partition traces at one time. */
 const TRACED_MAX = 16;
 
-/** What happened to a command, since it came. */
+/** The timeline of a command since its arrival. */
 export interface Trace {
   readonly since: Instant;
   readonly marks: Mark[];

@@ -1,12 +1,12 @@
 /**
- * Whether this slave may answer a request, and what it must hear from others first.
+ * Decides whether this slave may answer a request, and what confirmation it needs first.
  *
  *     it owns the partition, leases hold      it answers at once
- *     it owns it, leases have run out         it answers when all other members have answered a question that was sent
+ *     it owns it, leases have run out         it answers once all other members have answered a ping that was sent
  *                                             after the request came (P4)
- *     it owned it, and is fenced or brings    it answers reads when the coordination server has said, in answer to such a
- *     its members in sync                     question, that no configuration has another owner (P7)
- *     it does not own it                      it says who does
+ *     it owned it, and is fenced or brings    it answers reads once the coordination server, asked after the request
+ *     its members in sync                     came, confirms that there is no other owner (P7)
+ *     it does not own it                      it redirects to the owner
  */
 import type { Partition, Slot } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
@@ -24,10 +24,10 @@ import {
 import type { KeyLocation } from './request.ts';
 import type { State } from '../state.ts';
 
-/** What decides who may answer a client's request. */
+/** The properties of a request that determine which replicas may answer it. */
 export interface Access {
   readonly isRead: boolean;
-  /** The client reads from followers, too. */
+  /** Whether the client accepts reads from followers (READONLY). */
   readonly isReadOnly: boolean;
 }
 
@@ -97,7 +97,7 @@ export function redirect(state: State, index: Partition, slot: Slot): Failure {
   return owner.store === state.host.self.store ? TRYAGAIN : CLUSTERDOWN;
 }
 
-/** Sends a client to the port at which the owner takes all commands, even if the owner is this slave. */
+/** A MOVED redirect to the owner's main client port, even if the owner is this slave. */
 export function movedToOwner({ view }: State, index: Partition, slot: Slot): Failure {
   const owner = view && ownerOf(view, index);
   const record = owner && view.slaves.get(owner.slave);

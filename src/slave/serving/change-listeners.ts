@@ -22,7 +22,7 @@ interface Subscriptions {
   bytes: number;
 }
 
-/** The limit on the keys that a link subscribes to. Beyond it, the link is told of all changes. */
+/** The memory limit for a link's subscribed keys. Beyond it, the link is notified of all changes. */
 const BYTES_MAX = 64 << 20;
 
 const LOOKS: ReadonlySet<string | undefined> = new Set(['keymiss', 'new']);
@@ -31,7 +31,8 @@ const BLOCKED = new Simple('BLOCKED');
 
 export class ChangeListeners {
   /**
-   * The links that want all changes, each with the name that its gateway uses in marks. Older gateways have no name.
+   * The links that want all changes, each with the name by which its gateway tags (marks) commands for CLIENT TRACKING.
+   * Gateways of older versions have no name.
    */
   readonly #ofAll = new Map<Link, string | undefined>();
   readonly #ofKeys = new Map<Link, Subscriptions>();
@@ -93,7 +94,8 @@ export class ChangeListeners {
 }
 
 /**
- * Encodes the changes that concern a gateway, if any. An unnamed gateway would mistake `keymiss` and `new` for changes.
+ * Encodes the changes that concern a gateway, if any. `keymiss` and `new` events are omitted for an older (unnamed)
+ * gateway, which would mistake them for changes.
  */
 function reportOf(changes: readonly KeyChange[], name: string | undefined): Buffer | undefined {
   const theirs = changes.filter((change) =>

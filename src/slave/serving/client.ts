@@ -1,4 +1,4 @@
-/** What a slave remembers of a connection for its commands on keys (`data-commands.ts`). */
+/** A slave's per-connection state for commands on keys (`data-commands.ts`). */
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import type { Protocol } from '../../redis/protocol/writer.ts';
@@ -24,11 +24,14 @@ export class Client<Connection extends Answering = Answering> {
   isServer = false;
   /** Whether the client fetches the parts of long replies itself. */
   takesParts = false;
-  /** Whether `--allow-flush` says yes at the server to which the client itself is connected. */
+  /** Whether `--allow-flush` is on at the server that the end client is connected to. */
   mayFlush = false;
-  /** The command names at the server that the client is connected to, if commands are renamed there or here. */
+  /**
+   * The renamed commands of the server that the end client is connected to. Undefined if neither that server nor this
+   * one renames any.
+   */
   names: CommandNames | undefined;
-  /** The order of commands. Set only for a gateway's link. */
+  /** Keeps commands in order across refusals and retries. Set only for a gateway's link. */
   order: LinkOrder<InFlight> | undefined;
   readonly pending = new Pending();
   readonly writer = new Writer();
@@ -39,7 +42,7 @@ export class Client<Connection extends Answering = Answering> {
   watches = new Watches();
   readonly scripts = new LinkScripts();
 
-  /** `partitions`: how many the cluster has, for transactions. */
+  /** `partitions` returns the cluster's partition count, which transactions need. */
   constructor(connection: Connection, partitions?: () => number) {
     this.connection = connection;
     this.transaction = new Transaction(partitions);
@@ -62,7 +65,7 @@ export class Client<Connection extends Answering = Answering> {
 /** A command that was handed to the state machine. */
 export interface InFlight extends Request, Ordered {
   readonly from: Client;
-  /** Takes the reply to the client, in the client's RESP version. */
+  /** Delivers the reply to the client, in the client's RESP version. */
   response: Ticket;
   readonly protocol: Protocol;
   readonly bytes: number;
@@ -73,7 +76,7 @@ export interface InFlight extends Request, Ordered {
   readonly finish: Finish | undefined;
 }
 
-/** A connection with nobody at the other end. */
+/** A dummy connection that discards its replies. */
 export const nobody: Answering = {
   readOnly: false,
   database: 0,

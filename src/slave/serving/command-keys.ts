@@ -1,4 +1,4 @@
-/** Finds the keys at which a client's command runs, and answers commands and scripts that need none. */
+/** Finds the keys by which a client's command is routed, and answers commands and scripts that have no keys. */
 import { keysOf, slotOfKeys } from '../../redis/commands/check.ts';
 import { type CommandSpec, isOnOnlyPartition } from '../../redis/commands/registry.ts';
 import { WriteSet } from '../../redis/keyspace/write-set.ts';
@@ -33,8 +33,8 @@ export class CommandKeys {
   }
 
   /**
-   * The keys that determine where a command runs. Returns undefined if it has none, as a script may, and is answered
-   * here.
+   * The keys that determine where a command runs. A command without keys, such as some scripts, is answered right here,
+   * and the result is undefined.
    */
   of(client: Client, spec: CommandSpec, args: readonly Buffer[]): readonly Key[] | undefined {
     const { connection } = client;

@@ -1,6 +1,6 @@
 /**
- * The notifications that a request produces (`replication/key-changes.ts`): its keyspace events and, if the request
- * carries a mark, a report that it ran (protocol, M10).
+ * The notifications ("news") that a request produces (`replication/key-changes.ts`): its keyspace events and, if its
+ * server has marked it for CLIENT TRACKING, a report that it ran (M10).
  */
 import { key } from '../../common/ids.ts';
 import { type KeyChange, RAN, WAITS } from '../../common/key-change.ts';
@@ -24,7 +24,7 @@ export function interestIn(news: News | undefined, mark: Mark | undefined): Inte
   return { mark, isTracked: mark !== undefined && isTracked(mark), wantsMisses, wantsNew };
 }
 
-/** The news of a command: its `changes`, plus any wanted lookups and marks. */
+/** A command's notifications: its `changes`, plus any requested reports of its key lookups and of its execution. */
 export function newsOf(
   writeSet: WriteSet,
   args: readonly Buffer[],
@@ -40,7 +40,7 @@ export function newsOf(
     noteProgress();
     return change.by === undefined ? { key: change.key, events: change.events, by } : change;
   });
-  // Messages must not wait behind the reply of a client that stays blocked.
+  // Do not report a still blocked command as run, or its client's invalidations would wait for its reply.
   const staysBlocked = lookups.isBlocked || (lookups.wouldBlock && spec?.blocks !== undefined);
   if (staysBlocked && !writeSet.supports('waits')) return marked;
   return [{ key: NO_KEY, events: staysBlocked ? WAITS : RAN, by }, ...marked];

@@ -15,7 +15,7 @@ export const pageAtCursor = (
   ...wanted,
 });
 
-/** As `keysPageOf`, with a cursor in place of the key after which to go on. */
+/** Like `keysPageOf`, but the reply gives the position to resume from as a cursor instead of a key. */
 export function cursorPageOf(state: State, page: KeysPage, time: Pick<Time, 'now'>): Reply {
   const reply = keysPageOf(state, page, time);
   if (!isList(reply)) return reply;

@@ -1,8 +1,8 @@
 /**
- * What a damaged slave answers to a command that it cannot do (K3). Nothing was done in either case.
+ * The errors with which a slave refuses commands because its store is damaged (K3). The command has had no effect.
  *
  *     another member can take over     TRYAGAIN: the gateway sends the command again, to the next owner
- *     none can                         DAMAGED, with the way out
+ *     none can                         DAMAGED, with advice on recovery
  */
 import { fault } from '../../common/fault.ts';
 import type { Failure } from '../../common/reply.ts';

@@ -1,9 +1,11 @@
 /**
- * How the sweep finds fields that have expired: a hash with expiry times has a note, a hidden key that expires with its first field.
+ * Lets the expiry sweep find expired hash fields. A hash with expiring fields has a *note*: a hidden key that expires
+ * at the same time as the hash's earliest field.
  *
- * Notes follow from the effects of a write. If commands wrote them, RENAME, COPY, MOVE or RESTORE could forget one (protocol, H2).
+ * Notes are derived from each write's effects. If commands maintained them, RENAME, COPY, MOVE or RESTORE could miss
+ * one (H2).
  *
- * Invariant: a key has a note if and only if one of its fields has a time.
+ * Invariant: a key has a note if and only if one of its fields has an expiry time.
  */
 import { databaseOf, fieldNoteOf, hashOfNote, isHidden, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';

@@ -1,7 +1,7 @@
 /**
  * Admission to the reply cache, for answers that may be the last copy of their data, as after `GETDEL`. A partition
- * keeps them until they have arrived (`log/dedup-table.ts`). So a write is refused, before it has any effect, if its
- * answer does not fit in the cache or is too large to send.
+ * keeps such answers until their receipt is acknowledged (`log/dedup-table.ts`). So a write is refused, before it has
+ * any effect, if its answer does not fit in the cache or is too large to send.
  */
 import { supports } from '../../common/feature-version.ts';
 import type { Effect } from '../../redis/keyspace/write-set.ts';
@@ -61,7 +61,9 @@ export class KeptAnswers {
     this.#state = state;
   }
 
-  /** Whether the answer to this write is kept until it has arrived, or why the write is refused. */
+  /**
+   * Returns whether this write's answer must be cached until it is acknowledged, or an error that refuses the write.
+   */
   admit(dedupTable: DedupTable, request: Write, reply: Reply, effects: readonly Effect[]): boolean | Failure {
     const bytes = weightOf(reply);
     if (bytes > REPLY_BYTES_MAX) return replyTooLarge;
@@ -76,8 +78,8 @@ export class KeptAnswers {
   }
 
   /**
-   * Reserves room for an answer that may be asked for again, or returns an error. After TRYAGAIN the gateway resends
-   * the write, and by then it has confirmed the answers that it has.
+   * Reserves cache space for the answer to a retryable write, or returns an error. After TRYAGAIN the gateway resends
+   * the write, and by then it has acknowledged earlier answers, which frees space.
    */
   #reserveFor({ once, own }: Write, dedupTable: DedupTable, bytes: number): Failure | undefined {
     if (own !== undefined) return this.#reserve(dedupTable, own.once, bytes, OF_CLIENTS) ? undefined : noRoom;

@@ -1,9 +1,9 @@
 /**
- * Makes the reply of a KEYS that waits for the disk between pages reflect a single moment: that of its last page.
+ * Keeps KEYS atomic although it waits for the disk between pages: the reply shows the state at its last page.
  *
  *     page ─ wait ─ page ─ wait ─ page ─► the keys found, corrected by what the logs have committed during the waits
  *
- * A new table, a swap, or a partition that comes or goes changes keys that no log names. Then the command must begin again.
+ * A replaced table, a SWAPDB or a change of ownership affects keys that no log entry names, so KEYS must then restart.
  */
 import { databaseOf, key, type Key, keyBytes, nameOf, type Partition } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -46,7 +46,7 @@ export function keysAskedBy(
   };
 }
 
-/** A partition of this slave, as it was when the command last ran. */
+/** The state of an owned partition when the command last read a page. */
 interface Seen {
   readonly table: Table;
   /** The number under which the database is stored. */
@@ -67,7 +67,7 @@ export class KeysListing {
   #seen: ReadonlyMap<Replica, Seen>;
   /** Whether each wanted key that was written meanwhile exists now. */
   readonly #written = new KeyMap<boolean>();
-  /** The written keys may take as much memory as an answer. */
+  /** The bytes left for `#written`, which may grow to the maximum size of a reply. */
   #room = answerBytesMax();
 
   /** Must be created in the same turn as the first page is read. */

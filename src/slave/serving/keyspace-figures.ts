@@ -1,4 +1,4 @@
-/** What INFO says of the keys of some replicas: how many there are in each database, how many expire, and how soon. */
+/** The figures for INFO's Keyspace section: each database's key count, number of expiring keys, and mean TTL. */
 import type { Keyspace } from '../../common/database-counts.ts';
 import type { ExpiringKeys } from '../../common/message/usage.ts';
 import type { Replica } from '../replication/replica.ts';
@@ -44,8 +44,8 @@ const meanTtlIn = (expiries: ExpiryCounts, stored: number, nowMs: number): numbe
   Math.max(0, Math.round((expiries.meanOf(stored) ?? nowMs) - nowMs));
 
 /**
- * Expiry figures for the leader, whose gateway adds them up. Runs every few seconds, so it reads little, and nothing
- * from a cold disk.
+ * The expiry figures that this slave reports to the coordination server, which sums them for INFO. Runs every few
+ * seconds, so it samples few keys, and none if the store is not in the page cache.
  */
 export function expiringKeysOf(state: State, nowMs: number): readonly ExpiringKeys[] {
   const { host } = state;

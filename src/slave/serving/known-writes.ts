@@ -1,6 +1,6 @@
 /**
- * Idempotent retries: writes that may have been done before. The gateway numbers its writes, and a client may number its own
- * (`PIAZZA ONCE`). Its partition's dedup table tells which of them are done (`log/dedup-table.ts`).
+ * Detects retries of writes that have already run. The gateway numbers its writes, and a client may number its own
+ * (`PIAZZA ONCE`). The partition's dedup table records the completed numbers (`log/dedup-table.ts`).
  */
 import { UNTIL_MS_MAX } from '../../redis/commands/piazza/once.ts';
 import { fault } from '../../common/fault.ts';

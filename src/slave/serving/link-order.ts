@@ -1,24 +1,24 @@
 /**
- * The order that a gateway's link keeps: once a command of a partition is refused, no later one succeeds.
+ * Preserves command order on a gateway's link: once a command for a partition is refused, no later one succeeds.
  *
  *     SET a ─► refused (MOVED, TRYAGAIN, CLUSTERDOWN, NOREPLICAS)   the gateway sends it again, later or elsewhere
  *     GET a ─► answered                                             wrong: it does not show the SET before it
  *
- * The gateway sends commands ahead, and repeats those that were refused. So from the first refusal on, all commands of
- * that partition on that link are refused, until the gateway says that it begins again (`PIAZZA RESUME`).
+ * The gateway pipelines commands, and resends those that were refused. So from the first refusal on, all commands for
+ * that partition on that link (a *lane*) are refused, until the gateway restarts the lane with `PIAZZA RESUME`.
  *
  * Commands already in the state machine need two more rules, since one may be refused late (after an expired lease, a
  * timeout or a fence), and in a different step than the commands behind it.
  *
  *     a read behind a refusal        is refused, too, whatever it found
- *     a refused read before a write  becomes `UNCERTAIN`, unless the write is refused in the same step. Nobody repeats
- *                                    it then. If it were repeated, it would show the write that came after it.
+ *     a refused read before a write  becomes `UNCERTAIN`, unless the write is refused in the same step. The read
+ *                                    must not be retried, since a retry would see the later write.
  *
- * Writes need no such rule. The gateway numbers them, and the partition knows which it has done (`log/dedup-table.ts`).
- * Neither side sends the numbers with the commands: both count what goes over the link. This file does not know what
- * commands do.
+ * Writes need no such rule, because the gateway numbers them and the partition deduplicates them
+ * (`log/dedup-table.ts`). The numbers are implicit: both sides count the commands on the link. This file does not know
+ * what commands do.
  *
- * Invariant: once the gateway has read a refusal from a lane, no read in it succeeds before it has said RESUME.
+ * Invariant: once the gateway has received a refusal, no read in that lane succeeds until the gateway sends RESUME.
  */
 import { refusalIn, uncertain } from '../../common/fault.ts';
 import type { Partition } from '../../common/ids.ts';
@@ -68,7 +68,7 @@ export class LinkLane<Command extends Ordered> {
     this.#lastNumber = 0;
   }
 
-  /** The number of the last write that the state machine was given since the last RESUME; 0: there was none. */
+  /** The number of the last write submitted to the state machine since the last RESUME, or 0. */
   get lastNumber(): number {
     return this.#lastNumber;
   }
@@ -112,7 +112,7 @@ export class LinkLane<Command extends Ordered> {
     }
   }
 
-  /** The ticket of the last write that was done, or may be. */
+  /** The ticket of the last write that has taken effect, or still may. */
   #lastWrite(): number {
     const last = this.#inFlight.findLast(
       ({ isWrite, isKnown, reply }) => isWrite && !(isKnown && isRefusal(reply)),
@@ -139,7 +139,7 @@ export class LinkOrder<Command extends Ordered> {
     return this.#sender;
   }
 
-  /** The command at this place of the link was sent before. */
+  /** Notes that the command at link position `place` is a retry of write `number`. */
   repeats(place: number, number: number): void {
     this.#again = { place, number };
   }
@@ -158,7 +158,7 @@ export class LinkOrder<Command extends Ordered> {
     return lane;
   }
 
-  /** Whether commands of any partition are refused until the gateway says that it begins again. */
+  /** Whether any lane is refusing commands until a RESUME. */
   get hasRefused(): boolean {
     for (const { isRefused } of this.#lanes.values()) if (isRefused) return true;
     return false;

@@ -1,7 +1,7 @@
 /**
- * The scripts whose texts came on a connection. A gateway sends each once, and from then on only its name
- * (`gateway/sent-scripts.ts` says when). Here the name becomes the text again as soon as a command arrives, so nothing later has to
- * know.
+ * The scripts whose source was sent on one connection. A gateway sends each source once, and afterwards only its SHA
+ * (`gateway/sent-scripts.ts`). The SHA is replaced with the source as soon as a command arrives, so later code need not
+ * know about this.
  */
 import { OK, type Reply } from '../../common/reply.ts';
 import type { Part } from '../../redis/commands/part.ts';
@@ -13,12 +13,12 @@ export class LinkScripts {
   /** Handles the arguments of `PIAZZA SCRIPT name text`. Without arguments, forgets all scripts. */
   hear([name, text]: readonly Buffer[]): Reply {
     if (name === undefined || text === undefined) this.#texts.clear();
-    // A copy: as a slice, it would keep the socket's whole buffer in memory.
+    // Copy the text, since a slice would pin the socket's whole buffer.
     else this.#texts.set(name.toString('latin1'), Buffer.from(text));
     return OK;
   }
 
-  /** The words of a command, with the text of the script that it names. */
+  /** The command's arguments, with a known script SHA replaced by its source. */
   spelledOut({ spec, args }: Part): readonly Buffer[] {
     const sha = this.#texts.size > 0 && isScript(spec) ? shaIn(args) : undefined;
     const text = sha === undefined ? undefined : this.#texts.get(sha);

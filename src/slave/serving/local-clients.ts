@@ -1,4 +1,4 @@
-/** Clients of the gateway in this process, whose commands come without a connection. They are treated like the slave's own. */
+/** Lets the gateway in this process pass its clients' commands to the slave by direct calls, without a network link. */
 import type { KeyChange } from '../../common/key-change.ts';
 import { partition } from '../../common/ids.ts';
 import type { CommandFigures } from '../../redis/session/info/command-figures.ts';
@@ -52,7 +52,8 @@ export class LocalClients implements LocalSlave {
   serves(isFollowerEnough: boolean): boolean {
     const { host } = this.#parts;
     const replica = host.state.replicas[ONLY];
-    // An elected owner may be replaced at any time while it lives. Then only numbered writes have a known outcome.
+    // An elected owner may be deposed at any time. Only the gateway's numbered writes can then be retried safely, so
+    // direct calls are not used.
     if (replica === undefined || host.state.host.protocol.elections !== undefined) return false;
     const now = host.now();
     return isAuthority(replica, now) || (isFollowerEnough && mayReadHere(host.state, ONLY, now));

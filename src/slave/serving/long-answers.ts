@@ -1,14 +1,14 @@
 /**
- * Long answers. To read a million fields takes a second, in which nobody else would be served. So they are read in parts, one
- * a turn.
+ * Streams long replies. Reading a million fields at once would block all other clients for a second, so such replies
+ * are read in parts, one part per event-loop turn.
  *
  *     HGETALL k ─► does not fit in one part ─► what it reads is frozen ─► `PARTS slave name`
- *                                                      └──► part ─► part ─► … ─► the last one, or nobody asks: it is forgotten
+ *                                                      └──► part ─► part ─► … ─► the last one, or a timeout: the snapshot is freed
  *
  *     PIAZZA PART name from        [where the next part begins, how many elements there are in all, these elements]
  *
- * The gateway asks for the parts, on the link where nobody waits behind them. Other clients of this slave get one answer, which is
- * gathered here (`redis/session/gathering.ts`).
+ * A gateway fetches the parts itself, on a separate link so that other commands do not queue behind them. For any other
+ * client, this slave joins the parts into one reply (`redis/session/gathering.ts`).
  *
  * All parts show the moment at which the command was evaluated: data in memory is captured, and the store keeps a
  * snapshot. So if this slave may reply PARTS, it may send the whole answer, even if the partition changes owner
@@ -45,7 +45,7 @@ export function runInPart(state: State, writeSet: WriteSet, reading: Reading): R
   return sendable(evaluate(state, writeSet, reading.run, reading));
 }
 
-/** Whether there is more than this part. */
+/** Whether the reply continues beyond the part that was read. */
 export const isLong = ({ answerPart: part }: WriteSet): boolean =>
   part !== undefined && part.next < part.total;
 

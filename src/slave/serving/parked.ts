@@ -1,12 +1,12 @@
 /**
- * Requests that wait before they are evaluated, those of each partition in order.
+ * Parked requests wait, in order per partition, before they are evaluated. The reasons are:
  *
  *     held back      while a learner catches up, a leadership transfer begins, or too much is on its way to the followers
  *     resting        after a slice of slow commands (`redis/scripting/rest.ts`), and in the pauses of a long script
  *     no room        until more is evicted (`eviction/eviction.ts`)
  *     not yet sure   while others are asked whether this slave may still answer (`authority.ts`)
  *
- * Nothing has been done for any of them. So when their time is over, they get a definite refusal (W2).
+ * A parked request has had no effect, so on timeout it gets a definite error (W2).
  */
 import { addTo } from '../../common/util/add-to.ts';
 import { after, type Instant } from '../../common/time.ts';
@@ -18,8 +18,8 @@ import type { Request } from './request.ts';
 import type { State } from '../state.ts';
 
 /**
- * The fraction of the request timeout that may be spent waiting for confirmation of ownership. The sender must learn
- * early enough that nothing was done (P6).
+ * The fraction of the request timeout that may be spent waiting for confirmation of ownership. It is below 1, so that
+ * the refusal reaches the sender before the sender's own timeout (P6).
  */
 const ASKING_SHARE = 0.5;
 
@@ -35,7 +35,7 @@ export function park(state: State, replica: Replica, request: Request, isUnsure 
   if (isUnsure) state.unsure.add(replica);
 }
 
-/** Refuses the requests whose time is over: no request waits forever (W2). */
+/** Refuses the parked requests that have timed out, so that no request waits forever (W2). */
 export function giveUpParked(state: State): void {
   const { host, parked } = state;
   for (const [replica, waiting] of parked) {
@@ -51,8 +51,8 @@ export function giveUpParked(state: State): void {
 }
 
 /**
- * Parks a request if the slave is resting after slow commands, or the partition still has requests parked by a rest.
- * Returns whether it did.
+ * Parks a request if the slave is resting (pausing evaluation to handle I/O after slow commands), or if earlier
+ * requests of the partition are still parked for that reason. Returns whether it parked the request.
  */
 export function parksForRest(state: State, replica: Replica, request: Request): boolean {
   if (!state.resting.has(replica) && state.config.scripts.restMs === 0) return false;

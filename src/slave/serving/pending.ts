@@ -1,7 +1,7 @@
 /** The commands of one client that the state machine has not answered yet, by partition. */
 import type { Partition } from '../../common/ids.ts';
 
-/** One client's commands of one partition. */
+/** Tracks one client's pending commands for one partition. */
 export interface Line {
   /** The number of unanswered commands. */
   length: number;
@@ -9,11 +9,11 @@ export interface Line {
   last: number;
 }
 
-/** The maximum number of empty lines kept for reuse when nothing is pending. */
+/** The maximum number of empty `Line` objects kept for reuse when nothing is pending. */
 const KEPT_MAX = 8;
 
 export class Pending {
-  /** Lines may be empty: a map that is emptied all the time is costly (`numbered.ts`). */
+  /** Empty lines stay in the map, since constantly deleting and re-adding entries is slow (`numbered.ts`). */
   #lines = new Map<Partition, Line>();
   #total = 0;
 

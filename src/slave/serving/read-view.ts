@@ -1,6 +1,6 @@
 /**
- * The read view: a partition's data, as commands find it. Reads begin on what is committed, and writes also on the
- * writes before them.
+ * The read view: a partition's data as a command sees it. Reads normally see only committed data; writes also see
+ * earlier uncommitted writes.
  *
  *     write set of a command ─► [uncommitted writes] ─► answer cache ─► committed, in memory ─► store
  */
@@ -35,7 +35,7 @@ import { SlaveSearchHost } from '../search/search-host.ts';
 
 /** A part of a partition's data as it was at one moment. */
 export interface FrozenReadView extends ReadView {
-  /** To be called once, and nothing is read afterwards. */
+  /** Releases the snapshot. Call it once, after the last read. */
   close(): void;
 }
 
@@ -46,9 +46,9 @@ export class PartitionReadView implements ReadView {
   readonly #replica: Replica;
   readonly #isCommitted: boolean;
   #ahead: PageReadAhead | undefined;
-  /** Whether a script or a pattern has asked for keys that its command does not name. */
+  /** Whether a script or a SORT pattern has accessed keys that its command did not declare. */
   hasStrayed = false;
-  /** The error for the current write if it needs more space. A script gets it only when it calls such a command. */
+  /** The error for a write that needs more space, if any. A script gets it only when it calls such a write command. */
   refusalToGrow: Failure | undefined = undefined;
   /** Set during a dry run. Both `random` and `beforeFind` may end the run by throwing a `Refusal`. */
   dryRun: { readonly random: Prng; beforeFind(key: Key): void } | undefined = undefined;
@@ -174,8 +174,8 @@ export class PartitionReadView implements ReadView {
   }
 
   /**
-   * Only the last replica reads a damaged table, since even an intact record may be outdated. It skips the cache, which
-   * may hold a false miss (K3).
+   * Reads from a damaged table. That is allowed only if no other replica can take over, since even an intact record may
+   * be outdated. The cache is bypassed, since it may hold a false miss (K3).
    */
   #findInDamaged(key: Key): StoredValue | undefined {
     const { table } = this.#replica;
@@ -251,7 +251,7 @@ export class PartitionReadView implements ReadView {
 
 const NOTHING = { databases: () => [], countIn: () => 0, has: () => false, entriesIn: () => [] };
 
-/** Adds the uncommitted writes to `changed`, and returns what lies below them. */
+/** Adds the uncommitted writes to `changed`, and returns the committed data that they apply to. */
 export function latestOf(state: State, replica: Replica, changed: Changed): Committed {
   for (const [key, { stored }] of replica.prepared) {
     noteProgress();

@@ -38,8 +38,8 @@ const writes = (spec: CommandSpec | undefined, args: readonly Buffer[]): boolean
   spec !== undefined && specIn(spec, args).flags.includes('write');
 
 /**
- * The error for a command while replicas are lacking. Undefined for reads, and for scripts and transactions, which
- * check themselves.
+ * The error for a command while there are too few replicas. Undefined for reads. Also undefined for scripts and
+ * transactions, which are checked when they run.
  */
 export function refusalWithoutReplicas({ view }: State, args: readonly Buffer[]): Failure | undefined {
   const [name = EMPTY] = args;

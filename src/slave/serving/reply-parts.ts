@@ -26,7 +26,7 @@ export class ReplyParts {
     this.#state = host.state;
   }
 
-  /** The name of a long answer, if the client needs it in one piece. */
+  /** If `reply` announces a long answer and the client cannot fetch parts itself, returns that answer's name. */
   leasedTo({ takesParts }: Client, reply: Reply): string | undefined {
     return takesParts ? undefined : leasedBy(this.#state, reply);
   }
@@ -39,7 +39,7 @@ export class ReplyParts {
     return part instanceof Failure ? part : [part.next, part.total, part.list];
   }
 
-  /** Reads a long answer to its end, a part in each turn. */
+  /** Sends a long answer as one reply, reading one part per event-loop turn. */
   giveWhole(name: string, protocol: Protocol, response: Ticket): void {
     this.#gathering.begin((from, hear) => {
       this.#host.atTurnEnd(() => {

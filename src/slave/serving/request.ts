@@ -22,14 +22,14 @@ export interface KeyLocation {
   readonly slot: Slot;
 }
 
-/** How a client's own write is recognised when it comes again (`PIAZZA ONCE`). */
+/** Identifies a write that the client itself has numbered (`PIAZZA ONCE`), so that a retry is recognised. */
 export interface Own {
   readonly once: Once;
   /** The write is not executed after this time. */
   readonly until: Stamp;
 }
 
-/** What a client asks for. */
+/** A parsed client command, with its execution context. */
 export interface ClientCommand extends KeyLocation {
   readonly keys: readonly Key[];
   readonly args: readonly Buffer[];
@@ -60,11 +60,11 @@ export interface Request extends ClientCommand {
   /** Identifies the connection. The requests of one connection take effect in order. */
   readonly from: object;
   /**
-   * When the request arrived. Its time limit counts from here, and only confirmations requested later allow it to be
-   * answered (P4).
+   * When the request arrived. Its timeout counts from here. If leases have expired, only a confirmation of ownership
+   * requested after this time allows an answer (P4).
    */
   readonly at: Instant;
-  /** Whether its client reads from followers, too, and this slave is a follower that may answer. */
+  /** Whether this is a READONLY client's read, and this slave is a follower that may answer it. */
   readonly isAtFollower: boolean;
   /** Set for a write from a gateway, which may resend it. */
   readonly once?: Once | undefined;
@@ -72,7 +72,7 @@ export interface Request extends ClientCommand {
   readonly isBehind: boolean;
 }
 
-/** What is needed to read. */
+/** The parts of a command that are needed to evaluate a read. */
 export interface Reading extends Pick<
   ClientCommand,
   'partition' | 'slot' | 'keys' | 'args' | 'database' | 'user' | 'isNoTouch' | 'mark' | 'trace'

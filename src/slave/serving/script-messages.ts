@@ -1,11 +1,12 @@
 /**
- * The messages of scripts at their owner, from the evaluation to the answer (M5).
+ * Tracks the pub/sub messages that a script publishes, from its evaluation at the partition's owner to its reply (M5).
  *
  *     evaluated ─► announced ─┬─ committed ─► sent; the answer waits until they have arrived
  *                             ├─ refused ───► taken back
- *                             └─ uncertain, or this slave dies ─► their subscribers are cut off
+ *                             └─ uncertain, or this slave dies ─► the channels' subscribers are disconnected
  *
- * The log does not have them, so the next owner cannot send them.
+ * The messages are not logged, so a new owner cannot send them. Their channels are therefore announced to the other
+ * servers before the commit.
  */
 import { isUncertain } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';

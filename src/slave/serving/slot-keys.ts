@@ -11,7 +11,7 @@ import { snapshotPart } from '../tables/snapshot-part.ts';
 import { completeRange, type Table } from '../tables/tables.ts';
 import { before, storedIn } from './scan.ts';
 
-/** How many keys of this slot are here in a database, as owner or as replica. */
+/** The number of keys of one slot and database in the local replica, whether this slave is owner or follower. */
 export function countInSlot(state: State, slot: Slot, database: number): number {
   const { view, host } = state;
   const replica = view && state.replicas[partitionOf(slot, view.settings.partitions)];
@@ -19,7 +19,7 @@ export function countInSlot(state: State, slot: Slot, database: number): number 
   return keysIn(host.tables, replica, slotSpan(replica.table.id, slot, storedIn(replica, database)));
 }
 
-/** More keys at once would delay other clients. */
+/** The maximum number of keys returned, since listing more would delay other clients. */
 const SLOT_KEYS_MAX = 100_000;
 
 /** Up to `count` keys of a slot in one database. */

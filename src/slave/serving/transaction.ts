@@ -38,8 +38,8 @@ export const transactionOf =
   };
 
 /**
- * Changes the libraries for the rest of the transaction. The client's server makes the real change, and answers it
- * (L12).
+ * Applies a FUNCTION command for the rest of this transaction only. The server that the client is connected to makes
+ * the permanent change, and supplies the reply (L12).
  */
 function change(scripts: Functions, { args }: Queued): Reply {
   const order = librariesOrderIn(args);
@@ -49,10 +49,10 @@ function change(scripts: Functions, { args }: Queued): Reply {
   return OK;
 }
 
-/** Ends the transaction after a limit. All its commands together have the time of one script (L4). */
+/** Aborts the transaction if it has hit a limit. All its commands share one script time limit (L4). */
 function checkOutcome(reply: Reply, isLate: () => boolean): void {
   if (isLate()) throw TOO_SLOW;
-  // Redis would have run this command, and later commands rely on that: a DEL must not follow an LRANGE that returned
-  // nothing.
+  // Abort on a Piazza-specific limit, since later commands assume that this one ran as in Redis. For example, a DEL
+  // after a failed LRANGE would lose the data.
   if (reply instanceof Failure && reply.text.startsWith('LIMIT ')) throw new Refusal(reply);
 }

@@ -27,7 +27,7 @@ interface WatchedKey {
   readonly existed: boolean;
 }
 
-/** What one WATCH has seen. */
+/** The state of the keys at the time of one WATCH. */
 export interface Watch {
   readonly among: WatchedKeys;
   readonly keys: readonly WatchedKey[];
@@ -64,7 +64,7 @@ export class WatchedKeys {
     }
   }
 
-  /** Whether none of its keys was written since the WATCH. */
+  /** Whether all keys of the watch are unchanged since the WATCH. */
   holds({ among, keys }: Watch, exists: Exists): boolean {
     return (
       among === this &&
@@ -74,7 +74,7 @@ export class WatchedKeys {
     );
   }
 
-  /** Counts what a command has done. `swap` says where the databases were stored before it, and are now. */
+  /** Counts a command's writes. `swap` returns the database maps from before and after the command. */
   note(changes: readonly KeyChange[], swap: () => Swap): void {
     for (const change of changes) {
       noteProgress();
@@ -87,8 +87,8 @@ export class WatchedKeys {
   }
 
   /**
-   * Counts SWAPDB as a write to watched keys that exist in either database. If swaps cancel out, the databases involved
-   * are unknown, so all count.
+   * Counts SWAPDB as a write to watched keys that exist in either database. If a transaction's swaps cancel out, the
+   * databases involved are unknown, so every database counts as swapped.
    */
   #noteSwap({ before, after, isStored }: Swap): void {
     const isUndone = before.record.equals(after.record);

@@ -1,4 +1,4 @@
-/** The watches of one connection, or of all clients of a gateway's link, by the numbers that their server has given them. */
+/** The active WATCHes of one connection, or of all clients behind a gateway's link, indexed by watch number. */
 import { noteProgress } from '../../common/progress.ts';
 import { watchedBytesMax, watchWeightOf } from '../../redis/session/transactions/watching.ts';
 import type { Watch } from './watched-keys.ts';
@@ -6,7 +6,7 @@ import type { Watch } from './watched-keys.ts';
 /** A link's memory limit for watches, as a multiple of one client's limit. */
 const CLIENTS_MAX = 2;
 
-/** The lower limit during an upgrade, when gateways do not report ended watches, so most kept watches are stale. */
+/** A smaller limit for rolling upgrades. Older gateways do not report ended watches, so most entries are stale then. */
 const EARLIER_BYTES_MAX = 32 << 20;
 
 /** The memory overhead of a watch, excluding its keys. */

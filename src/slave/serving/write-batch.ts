@@ -1,10 +1,10 @@
 /**
- * A write batch: what the writes of one event-loop tick do, partition by partition.
+ * A write batch collects the effects of one event-loop turn's writes into log entries, per partition.
  *
  *     write ─► evaluated on what is committed, and on the writes before it ─► effects ─┐
  *     write ─► …                                                              effects ─┴─► one entry of the partition's log
  *
- * It does not ask whether a write may be done.
+ * The caller decides whether a write is allowed.
  */
 import { changesOf, emptied, expired } from '../../redis/commands/events.ts';
 import { FLUSH_KEY } from '../../redis/keyspace/database-map.ts';
@@ -48,7 +48,7 @@ export interface PendingEntry {
   bytes: number;
   /** Whether the entry must be logged: it has effects, or the answer to a client's numbered write. */
   isNeeded: boolean;
-  /** How many entries are drafted for the partition already. */
+  /** The number of entries that this batch has already completed for the partition. */
   drafted: number;
 }
 
@@ -103,9 +103,9 @@ export class WriteBatch {
   }
 
   /**
-   * Adds a command's effects, and deletions of the expired keys that it met, so that those cannot reappear (W4). An
-   * expired field needs only some entry with this timestamp (H1). Returns whether there are effects. `changes` gives
-   * the keyspace events of writes that do not come from a command.
+   * Adds a command's effects, plus deletions of the expired keys that it found, so that those cannot reappear (W4). If
+   * it found an expired hash field, an entry is logged even without effects, to record the time (H1). Returns whether
+   * there are effects. `changes` gives the keyspace events of writes that do not come from a command.
    * @throws BrokenStore, and then nothing was added.
    */
   add(
@@ -124,7 +124,7 @@ export class WriteBatch {
     const removals = met.length === 0 ? NOTHING : removalsOf(met, own);
     this.#noteExpired(pendingEntry, met, writeSet);
     const seen = removals.length === 0 ? own : [...removals, ...own];
-    // A transaction may have written keys and left no effect.
+    // Update watches even without effects, since a transaction's writes may have cancelled out.
     if (changes === undefined) noteForWatches(pendingEntry, writeSet, args);
     if (seen.length === 0) {
       host.news?.note(
@@ -174,7 +174,7 @@ export class WriteBatch {
     return true;
   }
 
-  /** The expired keys that a command has met, and that may be removed. An inbound move keeps them (T2). */
+  /** The expired keys that a command has found, and that may be removed. A migration from Redis keeps them (T2). */
   #removable({ expired: met }: WriteSet): readonly Key[] {
     return met.length > 0 && keepsExpired(this.#state.move) ? [] : met;
   }
@@ -300,7 +300,7 @@ export function noteReady(
   if (!ready.has(replica)) ready.set(replica, at);
 }
 
-/** The keys at which a command may serve blocked clients. `removals` deletes the expired keys that it has met. */
+/** The keys whose blocked clients a command may wake. `removals` are the deletions of expired keys that it found. */
 export function wokenBy(
   replica: Replica,
   writeSet: WriteSet,
@@ -341,8 +341,8 @@ const beginsWithFlush = (effects: readonly Effect[]): boolean => effects[0]?.key
 const putsTimes = (effect: Effect): boolean => effect.kind === 'put' && isTimed(effect);
 
 /**
- * A key's current value, at least if it has pages or expiring fields. Most writes replace neither, and need no store
- * read.
+ * A key's current value. May be undefined for a value without pages or expiring fields, which spares most writes a
+ * store read.
  */
 const entryBefore = (
   { readView, replica: { prepared, table } }: PendingEntry,
@@ -370,8 +370,8 @@ function withHiddenEffects(
 }
 
 /**
- * Whether an effect leaves hidden keys alone, as most do: its key has no expiring fields, and the same pages as before,
- * or none.
+ * Whether an effect needs no change of internal records, as is usual: its key has no expiring fields, and its page
+ * trees, if any, stay the same.
  */
 function keepsHiddenKeys(effect: Effect, pendingEntry: PendingEntry): boolean {
   noteProgress();

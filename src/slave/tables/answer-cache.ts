@@ -4,13 +4,13 @@
  *
  *     the key's hash ─► index: four places ─► ring:  … │ head │ key │ answer │ …
  *
- * New entries replace the oldest. The ring begins small, and grows only while keys that it has lost are asked for again:
- * keys that are read once, such as those of jobs, would fill any size. Commands other than GET take the value out of the
- * answer. Only strings and absent keys of database 0 are remembered, and no long key. What else is read goes through
- * `record-cache.ts`. This file does not know who may answer.
+ * Entries live in a ring buffer, where new entries overwrite the oldest. The ring starts small, and grows only if
+ * evicted keys are requested again, since keys that are read just once would fill any size. Commands other than GET
+ * extract the value from the cached reply. Only strings and missing keys of database 0 are cached, and no long keys;
+ * other reads use `record-cache.ts`. The cache does not check whether this slave may serve a key.
  *
- * Invariant: an entry says what `lookup` says. So a table forgets a key here when it changes (`tables.ts`). The entries
- * of a table that was wiped or flushed have another tag, and no longer count.
+ * Invariant: an entry equals the result of `lookup`, so `tables.ts` invalidates each key that changes. A wipe or flush
+ * gives the table a new tag, which invalidates all its entries.
  */
 import { copyOfPart, putBytes, putText } from '../../common/util/short-copy.ts';
 import { fnv1aOfBytes } from '../../common/util/hash.ts';
@@ -31,7 +31,7 @@ const FIRST_BYTES = 4 << 20;
 /** A full ring doubles if more than this fraction of its new entries are for keys that it had evicted. */
 const RETURNED_SHARE_MAX = 1 / 8;
 
-/** A larger value costs little more to read than to send, and would drive out too many others. */
+/** The largest cached value. Larger values cost little more to read than to send, and would evict many entries. */
 const VALUE_BYTES_MAX = 4_096;
 
 /** The largest answer: `$4096`, a line end, the value, and a line end. */
@@ -48,7 +48,10 @@ const ALIGNMENT = 8;
 /** The index has a bucket for this many bytes of the ring. */
 const BUCKET_PER_BYTES = 512;
 
-/** A place in the index: hash, lap and offset of its entry. The fourth word keeps a bucket within one cache line. */
+/**
+ * The words per index slot ("place"): its entry's hash, lap and offset, plus padding so that a bucket is one cache
+ * line.
+ */
 const PLACE_WORDS = 4;
 const BUCKET_WORDS = 4 * PLACE_WORDS;
 
@@ -68,7 +71,7 @@ export class AnswerCache {
   readonly #index: Uint32Array;
   readonly #buckets: number;
   readonly #name = Buffer.alloc(SHORT_KEY_BYTES_MAX);
-  /** How often the ring has been filled, from 1 on, and where the next entry goes. */
+  /** The number of the current pass around the ring, starting at 1, and the offset of the next entry. */
   #lap = 1;
   #end = 0;
   #usableBytes: number;
@@ -97,7 +100,7 @@ export class AnswerCache {
     return place === NONE ? NONE : (this.#index[place + 2] as number); // Every place has four words.
   }
 
-  /** Whether the entry belongs to this table. A key that one table lacks may be in another. */
+  /** Whether the entry was cached for this table, rather than for an earlier table or another partition. */
   isOf(entry: number, { cacheTag, partition }: Table): boolean {
     return this.#words[entry / 4] === cacheTag && this.#homeOf(entry) >>> 16 === partition;
   }
@@ -106,7 +109,7 @@ export class AnswerCache {
     return (this.#homeOf(entry) & 0xffff) as Slot; // `keep` wrote a slot here.
   }
 
-  /** The stamp at which the value expires; 0: never. */
+  /** The value's expiry time, or 0 for none. */
   expiryOf(entry: number): number {
     return this.#times[entry / 8 + 2] as number; // Every entry has a head.
   }
@@ -116,7 +119,7 @@ export class AnswerCache {
     const from = entry + HEAD_BYTES + this.#keyBytes(entry);
     const length = this.#answerBytes(entry);
     if (length > LOOP_BYTES_MAX) this.#ring.copy(target, at, from, from + length);
-    // Both indexes are within what was written and what there is room for.
+    // Both indexes are in bounds.
     else
       for (let index = 0; index < length; index += 1) target[at + index] = this.#ring[from + index] as number;
     return at + length;
@@ -172,8 +175,8 @@ export class AnswerCache {
     if (to - from > SHORT_KEY_BYTES_MAX) return;
     const hash = fnv1aOfBytes(bytes, from, to);
     const bucket = this.#bucketOf(hash);
-    // Also clear places whose entry was overwritten. The key must not count as returned: a larger ring would not have
-    // it either.
+    // Also clear index slots of evicted entries, so that the next read of this key does not count towards `#returned`:
+    // a larger ring would have missed, too.
     for (let place = bucket; place < bucket + BUCKET_WORDS; place += PLACE_WORDS)
       if (this.#index[place] === hash) this.#index[place + 1] = 0;
   }

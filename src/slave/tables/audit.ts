@@ -11,7 +11,7 @@ import { hasHiddenKeys, PagedKeys } from './paged-keys.ts';
 import { decodeRecord, digestOf, isIntactRecord, keyOfRecord } from './record.ts';
 import type { Audit } from '../../storage/table-store.ts';
 
-/** The records of one table. */
+/** Accumulates the count, digest and sizes of one table's records. */
 export class TableAudit {
   count = 0;
   digest = 0;
@@ -39,7 +39,7 @@ export class TableAudit {
   }
 }
 
-/** Plain data, since it comes from another thread. */
+/** The result of a table's audit. It is plain data, so that it can be passed between threads. */
 export interface Counted {
   readonly count: number;
   readonly digest: number;
@@ -50,7 +50,7 @@ export interface Counted {
 
 export type AllCounted = ReadonlyMap<TableId, Counted>;
 
-/** Audits all tables. A damaged record is not counted, so its table will not match its sum. */
+/** Audits all tables. A damaged record is not counted, so its table will not match its stored count and digest. */
 export class StoreAudit implements Audit {
   readonly #tables = new Map<TableId, TableAudit>();
 
@@ -73,7 +73,7 @@ export class StoreAudit implements Audit {
 
 type Sum = Pick<Counted, 'count' | 'digest'>;
 
-/** @throws BrokenStore if the records found do not match the table's sum. */
+/** @throws BrokenStore if the records found do not match the table's stored count and digest (its sum). */
 export function checkSum(partition: Partition, found: Sum, sum: Sum): void {
   if (found.count === sum.count && found.digest === sum.digest) return;
   throw new BrokenStore(

@@ -50,13 +50,14 @@ export class Checkpoint {
   readonly #store: TableStore;
   readonly #limits: Limits;
   /**
-   * The scrub pass to correct for these changes. A pass that begins later reads nothing until this checkpoint is over.
+   * The integrity scan in progress, whose running totals must be corrected for this checkpoint's changes. A scan that
+   * begins later needs no correction, since it waits for the checkpoint.
    */
   readonly #scrub: TableScrub | undefined;
   readonly #frozen: Memtable;
   readonly #plan: Plan;
   readonly #packs: Buffer[] = [];
-  /** The long keys among those that are packed, `asStored`. */
+  /** The long keys packed so far, in their truncated and hashed form (`asStored`). */
   readonly #longKeys = new Set<Key>();
   #packed = 0;
   #merge: Merge | undefined;

@@ -1,4 +1,4 @@
-/** Deletes the records of an obsolete table, a slice at a time. In a large store that is a job for its thread. */
+/** Deletes the records of an obsolete table, a slice at a time. A large store does this in its worker thread. */
 import { type Change, keyAbove } from '../../common/store/ordered-store.ts';
 import {
   dataSpan,
@@ -21,7 +21,10 @@ export interface ClearingPlan {
 
 const spanOf = (key: Buffer): Span => ({ from: key, to: keyAbove(key) });
 
-/** The spans to delete, in order. The sum comes last, since recovery needs it to identify the remaining records. */
+/**
+ * The key ranges to delete, in order. The checkpoint record (sum) goes last, since recovery needs it to identify any
+ * remaining records.
+ */
 const spansOf = (id: TableId): readonly Span[] => [
   longDedupEntriesSpan(id),
   dataSpan(id),

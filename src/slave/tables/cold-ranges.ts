@@ -1,12 +1,15 @@
-/** Keeps a reader that goes through a whole table, as the scrub and a backup do, from waiting for the disk in the main thread. */
+/**
+ * Prefetching for full-table readers, such as the scrub and backups, so that they do not block the main thread on the
+ * disk.
+ */
 import type { RangeLimit } from '../../common/store/ordered-store.ts';
 import type { Instant } from '../../common/time.ts';
 import type { Span } from '../log/store-layout.ts';
 import type { TableStore } from '../../storage/table-store.ts';
 
 /**
- * Once both limits are exceeded, the reader blocks on the disk, since a small cache may drop pages before they are
- * read.
+ * After this many consecutive misses, over at least this time, the reader gives up prefetching and blocks on the disk.
+ * A small page cache might otherwise keep evicting the pages before they are read.
  */
 const MISSES_MAX = 16;
 const MISSING_MS_MAX = 3_000;

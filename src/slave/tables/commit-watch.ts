@@ -1,8 +1,8 @@
 /**
- * Whether the disk still works. A slave whose commits hang says so in its heartbeats, and does not count as alive.
+ * Detects a hung disk. A slave whose commits hang reports that in its heartbeats, and no longer counts as alive.
  *
- * Clients wait for every commit of the log. How long one may take depends on everything that the disk has to write,
- * including the tables. Large values take their time, and that is no reason to declare a slave dead.
+ * Clients wait for every WAL commit. Its timeout grows with everything that the disk has to write, including
+ * checkpoints, so that large values do not get a slave declared dead.
  */
 import { emptyHistogram, observe } from '../../common/histogram.ts';
 import { scaledToMemory } from '../../common/memory-limit.ts';
@@ -12,7 +12,7 @@ import { after, type Instant, later, LONG_AGO, sooner } from '../../common/time.
 import type { StoreName } from '../state.ts';
 import type { TableChange } from '../../storage/table-store.ts';
 
-/** A disk that writes less than this (16 MiB a second) does not work. */
+/** The minimum write rate expected of a working disk (16 MiB a second). */
 export const BYTES_PER_MS_MIN = 16 * 1_024;
 
 /** A commit below this size reaches all disks within the usual request timeout. */
@@ -21,7 +21,7 @@ const LARGE_BYTES = 32 << 20;
 /** With this many bytes on their way to the table store, log commits stall. */
 export const BEHIND_BYTES = 128 << 20;
 
-/** The cost of changing one key, in bytes written. It counts only for keys beyond the usual numbers below. */
+/** The extra cost in bytes for each key by which a commit exceeds `USUAL_CHANGES`, or a job `USUAL_JOB_KEYS`. */
 const CHANGE_BYTES = 1_024;
 const USUAL_CHANGES = 16_384;
 const USUAL_JOB_KEYS = 150_000;
@@ -65,7 +65,7 @@ export class CommitWatch {
       this.largeUntil = later(this.largeUntil, after(now, bytes / BYTES_PER_MS_MIN));
   }
 
-  /** The oldest commit of this store is durable. */
+  /** Call when the oldest outstanding commit of this store has become durable. */
   done(store: StoreName, bytes: number, now: Instant): void {
     if (store === 'tables' && this.isHeldUp) this.#freedAt = now;
     if (store === 'log') observe(this.durations, now - (this.#since.shift() ?? now));
@@ -78,7 +78,7 @@ export class CommitWatch {
   noteProgress(progress: number | undefined, now: Instant): void {
     const { isHeldUp } = this;
     if (progress !== this.#progress && isHeldUp) this.#progressAt = now;
-    // A wipe or damage ends a stall, too.
+    // A write stall can also end without a checkpoint, through a wipe or detected damage.
     if (this.#wasHeldUp && !isHeldUp) this.#freedAt = now;
     this.#wasHeldUp = isHeldUp;
     this.#progress = progress;
@@ -95,7 +95,7 @@ export class CommitWatch {
     return `a commit has waited ${waitedMs} ms for the disk, which has ${bytesText(this.#bytesAhead)} to write`;
   }
 
-  /** Whether a commit of the log has taken a whole failure timeout longer than the writing may take. */
+  /** Whether a WAL commit has exceeded the time allowed for the pending bytes by more than a failure timeout. */
   isHung(now: Instant, failureTimeoutMs: number): boolean {
     const since = this.#since.at(0);
     if (since === undefined) return false;

@@ -1,8 +1,8 @@
 /**
  * Finds a table's expired keys, in the store and in the memtables, since a key may expire before it is checkpointed.
  *
- * A removed key stays in the store's expiry index until the next checkpoint. The table remembers up to where the
- * memtables supersede all keys of the index, so that those are skipped only once.
+ * A removed key stays in the store's expiry index until the next checkpoint. To avoid rescanning such stale entries,
+ * `table.passed` records the index position before which all keys have newer versions in the memtables.
  */
 import type { Key } from '../../common/ids.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
@@ -14,7 +14,7 @@ import type { Table } from './tables.ts';
 export const nextExpiryOf = ({ count, heldExpiry, nextExpiry }: Table): number =>
   count === 0 ? heldExpiry : Math.min(heldExpiry, nextExpiry ?? 0);
 
-/** What a key costs of a budget: 1, and more for a long one. */
+/** The budget cost of a key: 1, plus 1 per 512 bytes of its name. */
 export const costOfKey = ({ length }: Key): number => 1 + (length >> 9);
 
 /** Keys that have expired by `now`, up to a total cost of `budget`. */
@@ -55,7 +55,7 @@ function findStored(store: OrderedStore, table: Table, now: Stamp, found: Expire
       { from: table.passed[index] ?? span.from, to: span.to },
       found,
     );
-  // The store may show a checkpoint that is not reported yet.
+  // Do not cache the next expiry during a checkpoint, whose changes may already be visible in the store.
   if (found.keys.length > before || table.checkpointing !== undefined) return;
   const next = expirySpans(table.id).flatMap(({ from, to }, index) =>
     store.range(table.passed[index] ?? from, to, { records: 1, bytes: 0 }),
@@ -63,7 +63,7 @@ function findStored(store: OrderedStore, table: Table, now: Stamp, found: Expire
   table.nextExpiry = Math.min(...next.map(({ key }) => instantOfExpiry(key)));
 }
 
-/** Collects a span's keys, earliest first. Returns the position before which the memtables supersede all of them. */
+/** Collects the keys of a range of the expiry index, earliest first. Returns the end of its leading stale entries. */
 function findIn(store: OrderedStore, { memtables }: Table, span: Span, found: ExpiredKeys): Buffer {
   const before = found.keys.length;
   let from = span.from;

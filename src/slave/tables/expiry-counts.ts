@@ -1,7 +1,7 @@
 /**
  * How many keys of a table have a time to live, and when they expire on average, for INFO.
  *
- *     the store's count ─► + the memtables' keys that expire ─► − those that they replace, if these did
+ *     the store's count ─► + memtable keys with a TTL ─► − replaced values that had a TTL
  *
  * The count is exact unless that takes too many reads. The mean is that of a sample, as in Redis.
  */
@@ -116,7 +116,7 @@ export class ExpiryCounts {
       if (expiresAt > 0) meanIn(this.#held, database).add(expiresAt);
       const before = known[row] ?? this.#didExpire(table, memtable, memtable.keyAt(row), mayStoredExpire);
       if (before !== undefined && row === known.length) known.push(before);
-      // If the old value is unknown, guess: a key is usually rewritten in the same way.
+      // If the old value is unknown, assume that it had a TTL if the new value has one, or if the key is deleted.
       this.#note(
         database,
         Number(expiresAt > 0) - Number(before ?? (expiresAt > 0 || memtable.isDeletedAt(row))),
@@ -154,8 +154,8 @@ export class ExpiryCounts {
   }
 
   /**
-   * Takes an unbiased sample from the records, which are in hash order. If none of them expires, the index sample
-   * stays.
+   * Takes an unbiased sample from the records, which are in hash order. If no sampled record has a TTL, the estimate
+   * from the expiry index is kept.
    */
   #sampleRecords(table: Table): void {
     for (const [database, count] of this.#counts) {

@@ -1,4 +1,4 @@
-/** A snapshot of a table's committed data, for a reader that spans many turns. Creating it copies nothing. */
+/** A snapshot of a table's committed data, for a read that spans many event-loop turns. Creating it copies nothing. */
 import type { Key } from '../../common/ids.ts';
 import type { TableStore } from '../../storage/table-store.ts';
 import { dataKey } from '../log/store-layout.ts';
@@ -9,7 +9,7 @@ import { checkComplete, type Table } from './tables.ts';
 
 export interface FrozenTable {
   lookup(key: Key): StoredValue | undefined;
-  /** To be called once, and nothing is read afterwards. */
+  /** Releases the snapshot. Call it once, after the last read. */
   close(): void;
 }
 

@@ -1,17 +1,19 @@
 /**
- * A partition's table is replaced by an empty one at a wipe and at a flush. The new one is stored under another id, so it need not wait
- * until the records of the old one are deleted (`replication/leftovers.ts`).
+ * Table generations. A wipe (dropping the local replica) or a flush command replaces a partition's table with an empty
+ * table. The new table gets another id, so it need not wait until the old records are deleted
+ * (`replication/leftovers.ts`). The *incarnation* counts the wipes.
  *
- *     wipe    the next incarnation. The old records may go once the hard state that names it is durable
- *     flush   the same incarnation, and the same log. They may go after the first checkpoint of the new table
+ *     wipe    the next incarnation. The old records may be deleted once the new incarnation is durable
+ *     flush   the same incarnation and log. The old records may be deleted after the new table's first checkpoint
  *
- * Invariant (I17): of the tables of an incarnation, the one with the latest checkpoint is whole, and the WAL continues it.
+ * Invariant (I17): within an incarnation, the table with the latest checkpoint is complete, and the WAL has all later
+ * entries.
  */
 import type { Position } from '../log/position.ts';
 import { tableIdsOf, type TableId } from '../log/store-layout.ts';
 import { emptyTable, type Table } from './tables.ts';
 
-/** `hasGenerations`: whether the store may have a table under another id than its partition's number. */
+/** The empty table after a wipe. Without `hasGenerations`, the store format requires it to reuse the old table's id. */
 export function afterWipe(table: Table, at: Position, hasGenerations: boolean): Table {
   const next = successorOf(table, hasGenerations);
   next.applied = next.checkpointed = at;
@@ -48,8 +50,8 @@ function successorOf(table: Table, hasGenerations: boolean): Table {
 const hasLeftovers = ({ leftovers }: Table, id: TableId): boolean => leftovers.some((one) => one.id === id);
 
 /**
- * The next table's id: a free id, or else the soonest to be cleared. The newest old table is needed until its successor
- * is stored.
+ * Chooses the next table's id: a free id, or else that of the smallest old table. The newest old table is excluded,
+ * since recovery needs it until the new table is checkpointed.
  */
 function bestIdOf(table: Table): TableId {
   const free = tableIdsOf(table.partition).find((id) => !hasLeftovers(table, id));

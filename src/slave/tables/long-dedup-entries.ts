@@ -1,6 +1,7 @@
 /**
- * Entries of the dedup table with long answers, in the store of the tables. A table's sum has all other dedup entries,
- * and is written with each checkpoint. These are written only when they have changed, in the same transaction.
+ * Stores the dedup table entries that have long cached replies. All other dedup entries are part of the table's
+ * checkpoint record (its sum), which every checkpoint rewrites. Long entries have their own records, which a checkpoint
+ * writes only if they have changed.
  *
  *     the key of the sum │ writer          u32 checksum │ dedup entry (`log/dedup-lines.ts`)
  */
@@ -34,13 +35,15 @@ export const longDedupEntriesSpan = (id: TableId): Span => ({
   to: keyOf(id, '\xff'.repeat(ID_BYTES + 1)),
 });
 
-/** The version includes the number of answers, because a learner may receive older answers later. */
+/**
+ * The version includes the number of answers, because a new replica may get older answers from a later snapshot part.
+ */
 const versionOf = ({ start, done, numbers }: Lines): string => `${start} ${done} ${numbers.length}`;
 
 const versionsOf = (dedupEntries: readonly Lines[]): StoredDedupEntries =>
   new Map(dedupEntries.map((dedupEntry) => [dedupEntry.writer, versionOf(dedupEntry)]));
 
-/** Adds to the changes of a checkpoint. */
+/** Adds the puts and deletes for changed long dedup entries to a checkpoint's `changes`. */
 export function storeLongDedupEntries(table: DedupEntries, changes: Change[]): void {
   const { id, longDedupEntries: before } = table;
   const dedupEntries = table.dedupTable.longDedupEntries;

@@ -1,8 +1,9 @@
 /**
  * The rows of a memtable in the order of the store.
  *
- * They are grouped by database and slot when somebody asks for a range, and a group is sorted when a range reaches it. So writes
- * pay nothing for the order, and a page of a scan costs about what it shows.
+ * Sorting is lazy: rows are grouped by database and slot when a range is requested, and a group is sorted only when a
+ * range reaches it. So writes pay nothing for the order, and a scan's cost is roughly proportional to the rows it
+ * returns.
  */
 import { SLOTS } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';

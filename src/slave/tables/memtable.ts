@@ -46,7 +46,7 @@ const ROW_BYTES = 128;
 
 export const NO_ROW = -1;
 
-/** The value of a key whose damaged record was patched. */
+/** Marks a value as lost, because a patch was applied to a damaged record. */
 export const LOST = Buffer.alloc(0);
 
 // eslint-disable-next-line no-restricted-syntax -- It is set once, before the first step.
@@ -89,7 +89,7 @@ export class Memtable {
   bytes = 0;
   /** The rows of keys that clients never see. */
   readonly hidden: number[] = [];
-  /** The net number of keys that the first `counted` rows add, and the part of it outside database 0. */
+  /** The net change in the key count from the first `counted` rows: in total, and per database other than 0. */
   added = 0;
   readonly addedElsewhere = new DatabaseCounts();
   counted = 0;
@@ -240,8 +240,8 @@ export class Memtable {
   #dropValue(row: number): void {
     for (const { size, replaced } of this.#pins)
       if (row < size && !replaced.has(row)) replaced.set(row, this.at(row));
-    // Release a value at offset 0, which has its own buffer outside the log. A frequently patched key would pile these
-    // up.
+    // A value at offset 0 has its own buffer outside the log. Release it, or a frequently patched key would accumulate
+    // buffers.
     if (this.#word(row, VALUE_FROM) === 0) this.#buffers[this.#word(row, VALUE_BUFFER)] = EMPTY;
   }
 
@@ -304,7 +304,7 @@ export class Memtable {
   }
 }
 
-/** Jenkins' one-at-a-time hash, with a seed as V8 has it for the keys of a `Map`. */
+/** One round of Jenkins' one-at-a-time hash, which is seeded like V8's hash for `Map` keys. */
 function mixed(hash: number, byte: number): number {
   const spread = Math.imul(hash + byte, 1_025);
   return spread ^ (spread >>> 6);

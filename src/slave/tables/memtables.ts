@@ -1,5 +1,5 @@
 /**
- * What a table has committed and not yet in the store (`tables.ts`).
+ * A table's memtables, which hold the committed writes that are not in the store yet (`tables.ts`).
  *
  *     a read ─► the active memtable ─► the frozen one, while its checkpoint is under way
  */
@@ -52,7 +52,7 @@ export function heldIn(memtable: Memtable | undefined, key: Key): Held | undefin
 export class Memtables {
   active = new Memtable();
   frozen: Memtable | undefined = undefined;
-  /** How the frozen memtable changes the table's sums. It is known before the store can show any of the changes. */
+  /** How the frozen memtable changes the table's totals. Set before its changes become visible in the store. */
   merged: Difference | undefined = undefined;
   readonly #id: TableId;
   #activeOrder: MemtableOrder | undefined;
@@ -62,7 +62,7 @@ export class Memtables {
     this.#id = id;
   }
 
-  /** A key that is in both memtables counts twice. */
+  /** The number of rows. A key that is in both memtables counts twice. */
   get size(): number {
     return this.active.size + (this.frozen?.size ?? 0);
   }
@@ -71,14 +71,14 @@ export class Memtables {
     return this.active.bytes + (this.frozen?.bytes ?? 0);
   }
 
-  /** The memtables whose effect on the table's sums is not known yet, the older first. */
+  /** The memtables whose effect on the table's totals is not known yet, the older first. */
   get unmerged(): readonly Memtable[] {
     return this.frozen === undefined || this.merged !== undefined
       ? [this.active]
       : [this.frozen, this.active];
   }
 
-  /** How many keys a count would have to look up. */
+  /** The number of keys that must still be looked up in the store to get an exact key count. */
   get uncounted(): number {
     return this.unmerged.reduce((sum, { size, counted }) => sum + size - counted, 0);
   }

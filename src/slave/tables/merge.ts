@@ -1,5 +1,6 @@
 /**
- * Merges the rows of a frozen memtable into a table's records, in the order of their slots, and writes its new sum.
+ * Merges the rows of a frozen memtable into a table's records, in slot order, and writes the new checkpoint record
+ * (sum).
  *
  *     read: what each row replaces, and so the differences ─► write: all changes, as one transaction
  *
@@ -24,7 +25,7 @@ import { encodeSum, type TableSum } from './table-sum.ts';
 import { encodeTotals, type Totals } from './table-totals.ts';
 import type { ReadableTree, Work, WritableTree } from '../../storage/table-store.ts';
 
-/** Plain data, since it is sent to another thread. */
+/** The input of a merge. It is plain data, so that it can be sent to another thread. */
 export interface Plan {
   readonly id: TableId;
   /** The new sum, but still with the count and digest from before the merge. */
@@ -38,7 +39,7 @@ export interface Plan {
   readonly packs: readonly Uint8Array[];
   /** Whether this is the table's first checkpoint, so that there is nothing to read from the store. */
   readonly isFirst: boolean;
-  /** How far a pass of the scrub has come, if one is under way. */
+  /** The cursor of the integrity scan (scrub), if one is in progress. */
   readonly scrubbedTo: Uint8Array | undefined;
 }
 
@@ -65,8 +66,8 @@ export interface Difference {
 }
 
 /**
- * Rows are sorted as numbers: store position in the high bits, row index in the low. With more rows, the position loses
- * precision.
+ * The row count that fits in a sort key at full precision. A sort key is one number, with the store position in the
+ * high bits and the row index in the low bits. With more rows, the position is made coarser.
  */
 const ROWS_USUAL = 2 ** 23;
 
@@ -98,7 +99,7 @@ export class Merge implements Work {
   readonly #order: Float64Array;
   /** The expiry time of the record that each row replaces, or `NOT_STORED`. */
   readonly #replaced: Float64Array;
-  /** The records of long keys, which do not fit in place. */
+  /** The records of long keys, by row. They grow by the rest of the key's name, so they need their own buffers. */
   readonly #long = new Map<number, Buffer>();
   #read = 0;
 

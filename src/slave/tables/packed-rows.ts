@@ -1,9 +1,10 @@
 /**
- * Rows of a frozen memtable, copied into memory of their own, which can move to another thread.
+ * Packs the rows of a frozen memtable into a separate buffer, which can be transferred to another thread.
  *
  *     u32 length of the name │ u32 length of the record, 0: deleted │ u16 database │ name │ record
  *
- * The record is laid out as in the store, so that a value is copied only once. It lacks its checksum, and the rest of a long name.
+ * The record is laid out as in the store, so that a value is copied only once. The merge later adds the checksum and,
+ * for a long key, the part of the name that the store key omits.
  */
 import { type Key, keyElsewhere } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';

@@ -1,4 +1,7 @@
-/** The pages of a collection lie anywhere on disk. When a command reads two neighbours, their further siblings are fetched together. */
+/**
+ * Read-ahead for large collections, whose pages are scattered on disk. When a command reads two adjacent leaves, the
+ * remaining sibling leaves in that direction are prefetched.
+ */
 import { databaseOf, type Key, nameOf, PAGES } from '../../common/ids.ts';
 import { pageKey } from '../../redis/keyspace/pages/write-set-pages.ts';
 import { heightOf, idsBelow, type PageId } from '../../redis/keyspace/pages/page.ts';
@@ -10,7 +13,7 @@ const NOWHERE = -2;
 
 export class PageReadAhead {
   readonly #store: TableStore;
-  /** The leaves below the last page of height 1 that was read, until they are fetched. */
+  /** The children of the last-read parent of leaves. Emptied once they are prefetched. */
   #siblings: readonly PageId[] = [];
   #last = NOWHERE;
 

@@ -1,8 +1,9 @@
 /**
- * Which keys of a table hold a collection on pages, or a hash with expiry times. Whoever overwrites such a key must read it first,
- * to note that its pages are useless (D2), or to remove its note (H2). All other keys are overwritten unread.
+ * Tracks which keys of a table hold a paged collection, or a hash with expiring fields. Overwriting such a key requires
+ * reading it first, to mark its pages as orphaned (D2) or to remove its hidden expiry record (H2). All other keys are
+ * overwritten without a read.
  *
- * Invariant: `mayHave` is true for every committed key that has pages or times.
+ * Invariant: `mayHave` is true for every committed key that has pages or expiring fields.
  */
 import type { Key } from '../../common/ids.ts';
 import { isLarge } from '../../redis/keyspace/pages/large.ts';
@@ -14,8 +15,8 @@ import type { Written } from '../log/entry.ts';
 const NAME_BYTES = 64;
 
 /**
- * The memory limit for a table's names, each of which stands for kilobytes on disk. Beyond it, any key is assumed to
- * have pages.
+ * The memory limit for a table's tracked key names. Beyond it, every key is assumed to have pages. The limit is seldom
+ * reached, since a paged key has kilobytes of data.
  */
 const BYTES_MAX = 4 << 20;
 

@@ -1,11 +1,11 @@
 /**
- * Collections and pages that were lately read from the store. So the upper pages of a large collection are not searched for, copied
- * and checked for each command. Strings are in `answer-cache.ts`.
+ * Caches recently read collections and pages, so that the upper pages of a large collection are not looked up, copied
+ * and verified for each command. Strings are cached in `answer-cache.ts`.
  *
  * All tables of a slave share one cache, which has two halves. When the younger half is full it becomes the older half,
  * and whatever was only in the previous older half is dropped.
  *
- * Invariant: an entry says what `lookup` says, for the table that it names. So a table forgets a key here when it changes.
+ * Invariant: an entry equals the result of `lookup` in its table, so each key that changes must be invalidated.
  */
 import { isHidden, type Key, type Partition } from '../../common/ids.ts';
 import type { OrderedStore } from '../../common/store/ordered-store.ts';
@@ -16,7 +16,7 @@ import { lookup, type Table } from './tables.ts';
 /** What an entry costs in memory besides its bytes, roughly. */
 const ENTRY_BYTES = 320;
 
-/** A larger record has a large element, which costs little more to read than to use. */
+/** The largest cached record. Larger records hold a large element, which costs little more to read than to use. */
 const VALUE_BYTES_MAX = 64 << 10;
 
 interface Kept {

@@ -18,7 +18,7 @@ export interface StoredValue {
   readonly value: Buffer;
   /** Whether the value is the record of a collection rather than a string. */
   readonly isCollection: boolean;
-  /** The stamp at which it expires; 0: never. */
+  /** The expiry time by the partition's clock, or 0 for none. */
   readonly expiresAt: number;
 }
 

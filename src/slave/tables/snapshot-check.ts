@@ -1,10 +1,10 @@
 /**
- * Compares what a backup has read of a partition with the sum in the same snapshot, to detect records hidden by damage
- * (K5).
+ * Compares the records that a backup has read with the count and digest (the sum) in the same snapshot, to detect
+ * records lost to corruption (K5).
  *
- * The check counts each record sent to the reader once, and then reads the hidden records itself. If the reader skips
- * keys, the check is abandoned, since the totals could not match. If the reader departs from store order, the check
- * reads all remaining records itself.
+ * The check counts each record sent to the backup's reader once, and then reads the internal records itself. If the
+ * reader skips keys, the check is abandoned, since the totals could not match. If the reader departs from store order,
+ * the check reads all remaining records itself.
  */
 import { keyAbove, type StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
@@ -13,7 +13,7 @@ import { checkRecord, digestOf } from './record.ts';
 import { decodeSum } from './table-sum.ts';
 import type { StoreSnapshot } from '../../storage/table-store.ts';
 
-/** The size of one read of hidden records, which takes about as long as a page of the backup. */
+/** The size of one read of internal records, which takes about as long as a page of the backup. */
 const SLICE = { records: 4_096, bytes: 4 << 20 };
 
 export class SnapshotCheck {

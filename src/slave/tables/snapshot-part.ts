@@ -13,23 +13,23 @@ import { dataSpan, placeInTable, type Span } from '../log/store-layout.ts';
 import { completeRange, type Table } from './tables.ts';
 import type { TableStore } from '../../storage/table-store.ts';
 
-/** What a part of a snapshot may have. */
+/** The limits on one part of a snapshot. */
 export interface PartLimit extends RangeLimit {
-  /** Only what is in this span: a database. By default everything. */
+  /** Restricts the read to this key range, such as one database. The default is the whole table. */
   readonly within?: Span;
 }
 
 export interface SnapshotPart {
   readonly records: readonly { readonly key: Key; readonly stored: StoredValue }[];
-  /** Where to go on. Undefined: this was the last part. */
+  /** The store key after which the next part begins, or undefined if this is the last part. */
   readonly next: Buffer | undefined;
   /** The key at `next`. It may be deleted. */
   readonly last: Key | undefined;
 }
 
 /**
- * The committed records after `after` (a store key of any table of the partition; undefined: from the start), in the store's order, up to about
- * `limit`.
+ * Reads committed records in store order, up to about `limit`. Reading begins after the store key `after`, or at the
+ * start if that is undefined. `after` may come from another generation of the partition's table.
  */
 export function snapshotPart(
   store: TableStore,
@@ -47,8 +47,8 @@ export function snapshotPart(
 }
 
 /**
- * Deleted keys count towards the limit, since skipping them takes as long. If `end` is given, the store has more after
- * it.
+ * Collects records up to `limit`. Deleted keys count too, since skipping them also takes time. `end` is the last store
+ * key read, if the store may have more.
  */
 function partOf(found: Iterable<KeyedValue>, limit: RangeLimit, end: Buffer | undefined): SnapshotPart {
   const records: SnapshotPart['records'][number][] = [];

@@ -1,11 +1,14 @@
-/** What a slave has the store's threads do: merge checkpoints, clear old tables, and audit a large store after its start. */
+/**
+ * The jobs of the store's worker threads: merging checkpoints, deleting old tables, and verifying a large store after
+ * startup.
+ */
 import { StoreAudit } from './audit.ts';
 import { Clearing, type ClearingPlan } from './clearing.ts';
 import { memoryOf, Merge, type Plan } from './merge.ts';
 import { isIntactRecord } from './record.ts';
 import type { JobProgram } from '../../storage/table-store.ts';
 
-// There are no other jobs than merges and clearings.
+// Every job is either a merge or a clearing.
 const isClearing = (plan: unknown): plan is ClearingPlan => 'clears' in (plan as Plan | ClearingPlan);
 
 export const TABLE_JOBS: JobProgram = {

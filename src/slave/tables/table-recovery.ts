@@ -42,7 +42,10 @@ export function recoverTable(
   return table;
 }
 
-/** Only the latest table of the incarnation that the hard state names counts (I17). */
+/**
+ * Loads the checkpoint record (sum) of the latest table in this incarnation, that is, since the last wipe. All other
+ * stored tables become leftovers to delete (I17).
+ */
 function recoverSum(store: OrderedStore, index: Partition, incarnation: number): Table {
   const all = tableIdsOf(index).flatMap((id) => storedSum(store, id, incarnation) ?? []);
   all.sort(
@@ -69,7 +72,9 @@ interface StoredSum {
   readonly bytes: Buffer;
 }
 
-/** @throws BrokenStore when the sum is damaged or missing. Then it is not known where the WAL continues the table. */
+/**
+ * @throws BrokenStore if the checkpoint record is damaged or missing, since WAL replay would have no starting point.
+ */
 function storedSum(store: OrderedStore, id: TableId, incarnation: number): StoredSum | undefined {
   const bytes = store.get(sumKey(id));
   const index = partitionOfTable(id);

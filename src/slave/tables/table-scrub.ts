@@ -1,7 +1,7 @@
 /**
- * One pass of the scrub over one table, a slice at a time (K1).
+ * One pass of the scrub (the background integrity scan) over one table, a slice at a time (K1).
  *
- *     records ─► the sum and the long dedup entries ─► the indexes of what expires ─► do the totals agree?
+ *     records ─► the checkpoint record (sum) and long dedup entries ─► the expiry indexes ─► do the totals agree?
  *
  * The pass holds no snapshot, since an open snapshot makes the store's file grow. Instead it keeps running totals,
  * which checkpoints correct for each changed key before the cursor. The caller sets the pace.
@@ -30,7 +30,7 @@ import { checkRecord, digestOf, expiryOf, keyOfRecord } from './record.ts';
 import { decodeSum } from './table-sum.ts';
 import type { TableStore } from '../../storage/table-store.ts';
 
-/** What a table says that its store holds. */
+/** The position, count and digest of the table's last checkpoint, which the store must match. */
 export interface Expected {
   readonly checkpointed: Position;
   readonly count: number;
@@ -41,7 +41,7 @@ export interface Expected {
 const BYTES_A_RECORD = 1_024;
 const SEEK_COST = 16;
 
-/** A pass that reads this multiple of what checkpoints write always ends, however the table grows. */
+/** How much the pass must read per unit that checkpoints write, so that it finishes however fast the table grows. */
 const READ_FACTOR = 2;
 
 interface Stage extends Span {
@@ -70,7 +70,7 @@ function countIndexEntry(totals: Totals, { key, value }: StoredRecord, more: num
   totals.unindexed = (totals.unindexed + more * digest) >>> 0;
 }
 
-/** What a checkpoint changes before the cursor. */
+/** The correction to a pass's running totals for a checkpoint's changes before the cursor. */
 export interface Correction extends Totals {
   /** What it would cost to read all that the checkpoint writes. */
   written: number;
@@ -80,7 +80,7 @@ export const noCorrection = (): Correction => ({ count: 0, digest: 0, unindexed:
 
 const costOf = ({ key, value }: StoredRecord): number => 1 + (key.length + value.length) / BYTES_A_RECORD;
 
-/** The checkpoint adds this record, or removes it. */
+/** Accounts for a record that the checkpoint adds (1) or removes (-1). */
 export function correctRecord(
   correction: Correction,
   record: StoredRecord,
@@ -105,7 +105,7 @@ export class TableScrub {
   readonly #id: TableId;
   /** The remaining stages, in store order. */
   readonly #stages: Stage[];
-  /** Everything before this key was passed. */
+  /** Everything before this key has been checked. */
   #cursor: Buffer;
   readonly #passed: Totals = { count: 0, digest: 0, unindexed: 0 };
   /** How much the pass must still read to keep ahead of the checkpoints. */

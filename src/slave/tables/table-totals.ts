@@ -1,6 +1,6 @@
 /**
- * A table's totals, which spare startup from reading all records (I16). A large store's checkpoints write them with the
- * sum.
+ * A table's stored totals, which spare startup from reading all records (I16). In a large store, each checkpoint writes
+ * them together with its checkpoint record (the sum).
  *
  *     u32 checksum │ the sum without its dedup entries │ f64 expiring │ f64 bytes │ for each other database: f64 number, keys, expiring
  *
@@ -11,7 +11,7 @@ import type { CountsList } from '../../common/database-counts.ts';
 import { checksum } from '../../common/util/checksum.ts';
 import { SUM_BYTES } from './table-sum.ts';
 
-/** Plain data, since it is sent to another thread. */
+/** The counts and size of a table's records, as plain data that can be sent to another thread. */
 export interface Totals {
   readonly expiring: number;
   readonly bytes: number;

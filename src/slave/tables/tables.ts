@@ -1,24 +1,25 @@
 /**
- * Tables: what a slave holds of one partition, as it is committed.
+ * A table holds one partition's committed data at a slave.
  *
  *     a read:   memtables (committed, not yet in the store) ── miss ──► store
  *     checkpoint: the memtable is frozen ──► one commit of the store ──► it is dropped
  *     a wipe or a flush:   an empty table takes its place (`generations.ts`)
  *
  * Commits of the table store and of the WAL need no common order: checkpointed data is already durable in the WAL, and
- * a table's stored sum names its incarnation. The table store needs no log of its own either: no client waits for a
- * checkpoint, and the WAL can redo it.
+ * a table's checkpoint record (its sum) says which wipe it follows (`incarnation`). The table store needs no log of its
+ * own either: no client waits for a checkpoint, and the WAL can redo it.
  *
- * Whether a partition belongs to `own` or to `previous` is not stored here. It follows from the configuration, so a
- * promotion moves no data. Only committed effects enter a table; before that they are in the log. A later write of a
- * key replaces an earlier one before either is stored.
+ * A table does not record whether this slave owns or follows the partition, so a promotion moves no data. Only
+ * committed effects enter a table; until then they are only in the log. Repeated writes of a key coalesce in the
+ * memtable.
  *
  * Invariants
  *   1. The store holds exactly the effects up to `checkpointed`, and its sum (count, digest) describes that state.
  *   2. The memtables hold the last effect on each key after `checkpointed` up to `applied`, and nothing else.
  *   3. Only one checkpoint of a table is under way at a time, because a checkpoint reads what the one before it wrote.
- *   4. While an earlier table may have left something under its id, the store is neither read nor written.
- *   5. Of a damaged table, only intact records are believed: a miss and a range throw `BrokenStore`.
+ *   4. While records of an earlier table may remain under the same id, this table neither reads nor writes the
+ *      store.
+ *   5. In a damaged table, only intact records are trusted: a missing key or a range read throws `BrokenStore`.
  */
 import { DatabaseMap, UNSWAPPED } from '../../redis/keyspace/database-map.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -56,7 +57,7 @@ import type { TableScrub } from './table-scrub.ts';
 import type { Prefetch, TableStore } from '../../storage/table-store.ts';
 import { noteWritten, type TableIndexes } from '../search/table-indexes.ts';
 
-/** What an earlier table may have left in the store. */
+/** The records of a wiped or flushed table that may still be in the store. */
 export interface Leftovers {
   readonly id: TableId;
   /** The approximate number of records left. */
@@ -80,10 +81,10 @@ export interface Table {
   isStored: boolean;
   applied: Position;
   checkpointed: Position;
-  /** The highest stamp among the applied entries: where the partition's clock stood. */
+  /** The highest timestamp among the applied entries. */
   stamp: Stamp;
   count: number;
-  /** What the gateways' writes were answered, as of `applied`. */
+  /** The completed numbered writes and their cached replies, as of `applied`. */
   readonly dedupTable: DedupTable;
   longDedupEntries: StoredDedupEntries;
   /** Whether the table may have collections on pages, or other hidden keys. */
@@ -99,11 +100,11 @@ export interface Table {
   expiring: number;
   /** The part of `count` and `expiring` that is outside database 0. */
   elsewhere: DatabaseCounts;
-  /** What the records in the store count for `maxmemory`. */
+  /** The size of the stored records, as accounted for `maxmemory`. */
   bytes: number;
   digest: number;
   readonly memtables: Memtables;
-  /** No key in the store expires before this, unless the memtables have it. Undefined: it is not known. */
+  /** A lower bound on the expiry times of stored keys that the memtables do not override. Undefined if unknown. */
   nextExpiry: number | undefined;
   /** No key in the memtables expires before this. */
   heldExpiry: number;
@@ -116,11 +117,11 @@ export interface Table {
   /** The scrub pass over this table that is under way. */
   scrub: TableScrub | undefined;
   isDamaged: boolean;
-  /** The last checkpoint that the other members have made, too (`digests.ts`). */
+  /** The digest of the last checkpoint that all members make at the same entry, for comparison (`digests.ts`). */
   agreed: TableDigest | undefined;
   /**
-   * From this sequence number on, the table holds exactly the effects up to its position. Before, a full sync may have
-   * added later ones.
+   * The sequence number from which the table exactly matches its log position. Before that, it may contain newer values
+   * from a full sync.
    */
   exactFrom: number;
 }
@@ -176,7 +177,7 @@ function storedBytes(store: OrderedStore, table: Table, storeKey: Buffer): Buffe
   return bytes;
 }
 
-/** Records of this table, or of its index, in the store. Damage may hide some. */
+/** Reads a range of the table's records or expiry index from the store. Undetected damage may hide records. */
 export function storedRange(
   store: OrderedStore,
   table: Table,
@@ -214,7 +215,7 @@ function storedValue(store: OrderedStore, table: Table, name: Key): StoredValue 
   return bytes === undefined ? undefined : decodeRecord(storeKey, bytes);
 }
 
-/** Begins to read what `lookup` needs. Undefined if that is in memory. */
+/** Starts to prefetch a key's record. Returns undefined if the record is already in memory. */
 export const prefetchRecord = (store: TableStore, table: Table, name: Key): Prefetch | undefined =>
   table.memtables.has(name) ? undefined : store.prefetch(dataKey(table.id, name));
 
@@ -259,7 +260,7 @@ export interface Taken {
   readonly stamp: Stamp;
 }
 
-/** Takes in a part of a snapshot. It is committed already, as of the applied position. */
+/** Adds a part of a snapshot to the table. Its records are already committed. */
 export function takeIn(table: Table, { records, dedupEntries, stamp: at }: Taken, memory: Memory): void {
   for (const effect of records) {
     noteProgress();
@@ -315,7 +316,7 @@ function holdHidden(table: Table, written: Written): void {
 const mapIn = ({ isDeleted, buffer, from, to }: Written): DatabaseMap =>
   isDeleted ? UNSWAPPED : new DatabaseMap(Buffer.from(buffer.subarray(from, to)));
 
-/** @throws BrokenStore if it is not known in which database a key is. */
+/** The table's SWAPDB mapping. @throws BrokenStore if the mapping's record is damaged. */
 export function databaseMapOf({ databaseMap, partition }: Table): DatabaseMap {
   if (databaseMap === undefined)
     throw new BrokenStore(`partition ${partition} has lost its map of databases`);

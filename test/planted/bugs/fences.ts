@@ -37,9 +37,9 @@ export const fences: readonly Bug[] = [
     edits: [
       {
         file: HARD_STATE,
-        find: '  whenDurable(host, () => {\n    // This may be a repeated fence',
+        find: '  whenDurable(host, () => {\n    // A duplicate fence may arrive',
         replace:
-          '  const atOnce = (then: () => void): void => then();\n  atOnce(() => {\n    // This may be a repeated fence',
+          '  const atOnce = (then: () => void): void => then();\n  atOnce(() => {\n    // A duplicate fence may arrive',
       },
       {
         file: CONTROL,

@@ -18,7 +18,7 @@ export class IsolationWatch {
   readonly #watched: Watched;
   readonly #company: Company = { lookedAt: now(), askedAt: undefined };
   #isSentAway = false;
-  /** There are other slaves, but this one hears nobody. */
+  /** Whether the cluster has other slaves, but neither they nor the coordination server answer. */
   isAlone = false;
 
   constructor(watched: Watched) {

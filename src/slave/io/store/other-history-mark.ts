@@ -1,4 +1,7 @@
-/** The file `OTHER-HISTORY` keeps a slave from starting on a directory that has writes which its cluster lacks (N6). */
+/**
+ * The marker file `OTHER-HISTORY` prevents a start on a data directory whose history has diverged from the cluster's
+ * (N6).
+ */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 

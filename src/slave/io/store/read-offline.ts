@@ -1,4 +1,4 @@
-/** Reads the directory of a stopped slave, without counting a start or adding anything to it. */
+/** Reads the data directory of a stopped slave, without raising its start count or adding any data. */
 import { FEATURE_VERSION } from '../../../common/feature-version.ts';
 import { now, wallNow } from '../../../common/io/clock.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';

@@ -1,4 +1,4 @@
-/** What a starting slave finds in its directory: its name, and its part of the data. */
+/** Reads a starting slave's identity from its store, and recovers its replicas. */
 import { now, wallNow } from '../../../common/io/clock.ts';
 import type { SlaveConfig } from '../../../common/config/schema.ts';
 import type { Log } from '../../../common/io/log.ts';
@@ -25,7 +25,7 @@ interface Start {
   readonly damage: string | undefined;
 }
 
-/** Rejects with `BrokenStore`, or with a message for a person. */
+/** Rejects with `BrokenStore`, or with a message for the operator. */
 export async function readStore(
   store: DurableStore,
   { config, log }: { readonly config: SlaveConfig; readonly log: Log },

@@ -41,13 +41,13 @@ export class SetAsideData {
   }
 }
 
-/** How many of the newest folders stay. */
+/** How many of the newest folders of damaged data to keep. */
 export function keptBy({ slaves, configurations }: View, self: Member, isLowOnSpace: boolean): number {
   const isSound = ({ slave, store }: Member): boolean => {
     const record = slaves.get(slave);
     return record?.store === store && record.stage === 'alive' && record.sick === undefined;
   };
-  // After a forfeit, only old folders have the data.
+  // If an operator has reset a lost partition to empty (`since`), only these folders may still have its data.
   if (!configurations.every(({ members, since }) => since === undefined && members.some(isSound)))
     return Infinity;
   if (isLowOnSpace) return 0;

@@ -1,11 +1,11 @@
 /**
- * What a starting slave does with its directory (I15).
+ * Opens a starting slave's data directory, depending on the directory's condition (I15).
  *
- *     sound, or only its tables are damaged ─► it goes on with it
- *     marked as of another history ─► it refuses
- *     marked as failed, or unreadable ─┬─► --salvage: it opens what can be read, as damaged
- *                                      ├─► the only machine: it refuses, since nobody could fill an empty store
- *                                      └─► it sets the files aside, and joins with an empty store
+ *     sound, or only its tables are damaged ─► use the directory
+ *     marked as diverged from the cluster ─► refuse to start
+ *     marked as failed, or unreadable ─┬─► --salvage: open what is readable, and treat it as damaged
+ *                                      ├─► the only server: refuse, since no replica could refill an empty store
+ *                                      └─► otherwise: set the files aside, and join with an empty store
  */
 import { compact, removeUnfinishedCopy } from '../../../storage/lmdb/io/compaction.ts';
 import type { DurableStore } from '../../../storage/io/durable-store.ts';
@@ -43,7 +43,7 @@ export interface Opening {
 export const mayRebuild = ({ config, isOnlyMachine }: SlaveOptions): boolean =>
   isOnlyMachine !== true && config.salvage === 'no';
 
-/** Rejects with a message for a person. */
+/** Opens the store, or replaces a damaged store with an empty one. Rejects with a message for the operator. */
 export async function openOrReplace(options: SlaveOptions, opening: Opening): Promise<Opened> {
   const { config, log } = options;
   if (config.storage === 'memory') return open(options, opening);

@@ -4,10 +4,9 @@
  *     client ─► HEAD ── entry ──► replica ── entry ──► TAIL
  *                    ◄── held ──        ◄── held ──
  *
- * The members of a configuration, in their order, are the chain. Its owner is the head. A node sends on only what it
- * holds durably itself, so everything that the tail holds durably is held by all. That is when it is committed, and the
- * tail is the first to know. The acknowledgement travels back up and commits the entry at each node, and at last at the
- * head, which answers the client.
+ * The chain is the partition's member list in order, with the owner as head. A node forwards only entries that it has
+ * stored durably, so an entry that is durable at the tail is durable everywhere, and thus committed. The tail's
+ * acknowledgement travels back up and commits the entry at each node, finally at the head, which answers the client.
  *
  * The unacknowledged entries (*Sent* in the paper) are those between the next node's `acked` and `sent`. They are never
  * dropped; if there are too many, clients wait (`requests.ts`). When a node's successor is new or returns, the node
@@ -15,7 +14,7 @@
  *
  * Invariants
  *   1. Everything in the log of an in-sync replica is held durably by every node before it.
- *   2. A node acknowledges only what it and every node behind it hold durably.
+ *   2. A node acknowledges only entries that are durable on itself and on every later node.
  */
 import type { SlaveId } from '../../../common/ids.ts';
 import type { Configuration } from '../../../common/view.ts';
@@ -60,7 +59,7 @@ function pass(replica: Replica, host: Host): void {
   }
 }
 
-/** Commits what this node and all behind it hold, and tells the node before it. */
+/** Commits the entries that this node and all later nodes hold, and acknowledges them to the previous node. */
 function commitHeld(replica: Replica, host: Host): void {
   if (replica.role.kind === 'owner') settleOwner(replica, host);
   else {
@@ -88,7 +87,7 @@ export const chain: ReplicationProtocol = {
   onProposed: () => undefined,
 
   onStored(replica, _, host) {
-    // Until it is open, a new owner sends nothing but the best log.
+    // Until a new owner serves clients, it sends only the entries that sync the members to the most up-to-date log.
     if (replica.role.kind === 'follower' || isOpen(replica)) pass(replica, host);
     commitHeld(replica, host);
   },

@@ -3,16 +3,16 @@
  *
  *     no owner is heard ─► "would you support me?" ─► a majority would ─► "support me!" ─► a majority does ─► owner
  *
- * An epoch is what Raft calls a term, and a fence is its current term. So supporting a candidate is nothing but a fence:
- * from then on a member refuses every older epoch. A candidate that wins makes itself the owner of a new configuration,
- * and brings the others in sync as any new owner does (`../owner.ts`).
+ * An epoch is Raft's term, a replica's fence is its current term, and to "support" a candidate is to vote for it. A
+ * vote simply raises the fence, so that the member refuses all older epochs. The winner makes itself the owner of a new
+ * configuration, and syncs the other members as any new owner does (`../owner.ts`).
  *
- * An owner that wants other members, or another member as the owner, has an election for that, too (`members.ts`).
+ * Membership changes and leadership transfers also use elections (`members.ts`).
  *
  * Invariants
- *   1. A member supports one candidate under each epoch, and says so when that is durable (R1).
- *   2. It supports nobody while its lease to the owner runs, unless that owner has closed for good (R2, R10).
- *   3. It supports only those whose log goes at least as far as its own has ever gone (R1, R5).
+ *   1. A member votes for one candidate per epoch, and sends its vote only once that is durable (R1).
+ *   2. A member does not vote while its lease to the owner runs, unless that owner has stepped down (R2, R10).
+ *   3. A member votes only for a candidate whose log goes at least as far as its own ever has (R1, R5).
  */
 import { type Epoch, epoch, type SlaveId } from '../../../common/ids.ts';
 import { hash32 } from '../../../common/util/hash.ts';
@@ -43,8 +43,8 @@ const STAGGER_SHARE = 1 / 8;
 const ASK_AGAIN_SHARE = 1 / 4;
 
 /**
- * An owner closes once `UNANSWERED_MAX` requests in a row, over `UNHEARD_LEASES` lease times, got too few answers
- * (R11).
+ * An owner steps down once too many members have each left `UNANSWERED_MAX` lease requests in a row unanswered, over at
+ * least `UNHEARD_LEASES` lease durations (R11).
  */
 const UNANSWERED_MAX = 9;
 const UNHEARD_LEASES = 3;
@@ -110,8 +110,8 @@ export function look(replica: Replica, host: Host): void {
 }
 
 /**
- * Reverts to the previous member list if the owner cannot open with the new list, as when a member has died. Only the
- * owner may revert, since only it knows that nobody has opened under the new list.
+ * Reverts to the previous member list if the owner cannot get a quorum of the new list, as when a member has died. Only
+ * the owner may revert, since only it knows that no client was served under the new list.
  */
 function restoreList(replica: Replica, host: Host): void {
   const { configuration, role } = replica;
@@ -122,7 +122,7 @@ function restoreList(replica: Replica, host: Host): void {
   stand(replica, { members, voters: members, released: configuration.epoch, grow: undefined }, host);
 }
 
-/** The list that is still in force, because this owner has not opened with its new one. */
+/** The previous member list, if it is still in force because this owner has not yet served under the new list. */
 const replacedBy = ({ standing: { replaced }, configuration }: Replica): Replaced | undefined =>
   replaced?.epoch === configuration.epoch && !replaced.isOver ? replaced : undefined;
 
@@ -202,8 +202,8 @@ function begin(
 function ask(replica: Replica, candidacy: Candidacy, host: Host): void {
   const { partition, log, configuration } = replica;
   const { epoch: number, isTrial, released, voters, supporters, grow } = candidacy;
-  // Skip the learner: it has lost the data that made it a member. Its vote would not count, and would only stop its
-  // copy.
+  // Skip a listed member that is being rebuilt as a learner, since it has lost its data. Its vote would not count, and
+  // voting would interrupt its copy.
   const learner = grow?.learner.member.slave;
   candidacy.askedAt = host.now;
   const end = since(log.end, configuration);
@@ -213,8 +213,8 @@ function ask(replica: Replica, candidacy: Candidacy, host: Host): void {
 }
 
 /**
- * The position to compare in elections. A forfeited log counts as empty, so any entry after the forfeit outranks it
- * (N5).
+ * The log position to compare in elections. A log from before an operator's reset of the partition (a forfeit) counts
+ * as empty, so any later entry outranks it (N5).
  */
 const since = ({ epoch: last, seq }: Position, { since: beginning = NOBODY }: Configuration): Position =>
   last < beginning ? { epoch: beginning, seq: 0 } : { epoch: last, seq };
@@ -242,7 +242,7 @@ function maySupport(replica: Replica, from: SlaveId, item: CandidacyItem, host: 
   return isNew && isWhole && !isBound(replica, from, item.released, host);
 }
 
-/** Whether this member has given an owner a lease, and elects no other one for now (R2). */
+/** Whether a lease granted to the current owner keeps this member from voting for `to` (R2). */
 function isBound(replica: Replica, to: SlaveId, released: Epoch, host: Host): boolean {
   const { configuration, given } = replica;
   const { now, startedAt, leaseMs } = host;
@@ -277,7 +277,7 @@ export function onSupport(replica: Replica, from: Member, item: SupportItem, hos
   const { candidacy } = standing;
   if (candidacy?.epoch === item.epoch && candidacy.isTrial === item.isTrial)
     return onAnswer(replica, candidacy, { from, item }, host);
-  // A member cannot follow this owner, because it is fenced at a newer epoch. So the owner needs a newer one, too.
+  // A member that is fenced at a newer epoch cannot follow this owner, so get re-elected under a still newer epoch.
   const isOutranked = item.epoch === configuration.epoch && item.highest > configuration.epoch;
   if (isOutranked && !item.isGiven && isServing(replica) && !isFenced(replica))
     renew(replica, configuration.members, host);
@@ -289,7 +289,7 @@ interface Answered {
 }
 
 function onAnswer(replica: Replica, { voters }: Candidacy, { from, item }: Answered, host: Host): void {
-  // Another store under the same name is not the member that was asked (N3).
+  // Ignore a slave with the right id but a different store (N3).
   if (!voters.some((voter) => sameMember(voter, from))) return;
   if (item.isGiven) {
     hearStamp(replica, item.stamp, host.now);
@@ -312,7 +312,7 @@ function count(replica: Replica, supporter: SlaveId, host: Host): void {
   if (supporters.size < majorityOf(voters.length)) return;
   if (isTrial) {
     standing.candidacy = undefined;
-    // The owner may have been heard meanwhile, and this member is bound to it again (R2).
+    // This member may have granted the owner a new lease during the pre-vote (R2).
     if (!isBound(replica, host.self.slave, released, host))
       stand(replica, { members, voters, released, grow }, host);
     return;

@@ -1,5 +1,5 @@
 /**
- * How the owner changes the members of its partition, and hands it over.
+ * Membership changes and leadership transfers with `raft`. The "heir" is the target of a transfer.
  *
  *     add       copy everything to the learner ─► it is caught up ─► elected anew, with the longer list
  *     remove    elected anew, with the shorter list
@@ -23,8 +23,8 @@ import { majorityOf } from '../majority.ts';
 import { epochAfter, nextEpoch, noop, ownerFirst, renew, stand } from './elections.ts';
 
 /**
- * How far a grow's epoch lies ahead, which leaves room for elections during the copy. A learner waits to become a
- * member until a configuration of that epoch leaves it out (G5).
+ * How far ahead the epoch for adding a replica is chosen, to leave room for elections during the copy. The learner
+ * keeps waiting to become a member until a configuration of that epoch or later omits it (G5).
  */
 const EPOCHS_TO_WAIT = 16;
 
@@ -76,7 +76,7 @@ export function admit(replica: Replica, grow: Grow, host: Host): void {
   const { members } = replica.configuration;
   const { instead, learner } = grow;
   if (epochAfter(replica) > grow.epoch) return giveUp(replica, grow, host);
-  // The slave may still be a member with the store that it had before.
+  // The learner's slave may still be listed as a member with its previous store.
   const replaced = members.find(
     (member) =>
       member.slave === learner.member.slave || (instead !== undefined && sameMember(member, instead)),
@@ -90,11 +90,11 @@ function change(replica: Replica, members: readonly Member[], host: Host, grow?:
   renew(replica, members, host, grow);
 }
 
-/** Whether enough of these members are there, and in sync, to open the partition again. */
+/** Whether a majority of `members` is reachable and in sync, so that the partition can reopen with them. */
 function canGoOn({ peers }: Replica, members: readonly Member[], { self, now }: Host): boolean {
   const isHere = ({ slave }: Member): boolean => {
     const peer = peers.get(slave);
-    // A newcomer has just said that it has everything.
+    // A slave that is not a peer yet is the learner, which has just caught up.
     const isInSync = peer === undefined || (peer.state === 'streaming' && peer.heldUntil > now);
     return slave === self.slave || isInSync;
   };
@@ -109,7 +109,7 @@ export function transferLeadership(replica: Replica, host: Host): void {
   const isInSync = peers.get(slave)?.acked === log.end.seq && committed === log.end.seq;
   if (isInSync && waiting.length === 0) {
     const highest = nextEpoch(replica);
-    // From here on this owner answers nobody under this epoch, whatever happens. So leases to it bind no one (R10).
+    // After the fence, this owner never serves under this epoch again, so its leases no longer block votes (R10).
     fence(replica, highest, host, noop);
     host.out.send(slave, { kind: 'take-over', partition, epoch: configuration.epoch, highest });
   } else if (host.now >= until) {

@@ -5,11 +5,11 @@
  *           ◄── held durably ────────────────────────────  a majority is enough, whichever it is
  *           ── committed, with the next entry ──────────►
  *
- * So a follower that is slow or dead costs nothing, and the members replace a dead owner without the coordination server.
- * The log, its way to the followers and the way in which a new owner brings them in sync are those of `successor`.
+ * So a slow or dead follower causes no delay, and the members replace a dead owner without the coordination server. The
+ * log, its transport, and a new owner's syncing of the followers work as in the `successor` protocol.
  *
- * An elected owner begins its epoch with an entry that changes nothing. Only when a majority holds that one does it know
- * how far the log is committed (R8).
+ * An elected owner begins its epoch with a no-op entry. It knows how far the log is committed only once a majority
+ * holds that entry (R8).
  */
 import { after, sooner } from '../../../common/time.ts';
 import { encodeProposals } from '../../log/entry.ts';
@@ -49,7 +49,7 @@ function onElected(replica: Replica, host: Host): void {
   }
 }
 
-/** More of the log is held by the owner or by a follower. */
+/** Commits the entries that a majority holds durably. */
 function commitHeld(replica: Replica, host: Host): void {
   const { role, log, peers, durable, needed, configuration } = replica;
   if (role.kind !== 'owner' || role.phase === 'closed') return;
@@ -61,7 +61,7 @@ function commitHeld(replica: Replica, host: Host): void {
       commitHeld(replica, later);
     });
   if (role.phase === 'catching-up') open(replica, role, host);
-  // No checkpoint begins while the table is ahead of the owner's disk.
+  // If a checkpoint is urgent, commit only what the owner's own disk has: no checkpoint can start beyond that.
   else advance(replica, host.holdsMuch ? Math.min(held, durable) : held, host);
   members.transferLeadership(replica, host);
 }

@@ -15,7 +15,7 @@ export interface Candidacy {
   readonly voters: readonly Member[];
   /** The epoch whose owner has stepped down for good, which voids the leases granted to it (R10), or 0. */
   readonly released: Epoch;
-  /** The copy to a learner that continues if the owner wins this election for a membership change. */
+  /** A copy to a new replica, in progress when this election began. It continues if the owner is re-elected. */
   readonly grow: Grow | undefined;
   /** The voters that have said yes. */
   readonly supporters: Set<SlaveId>;
@@ -24,17 +24,17 @@ export interface Candidacy {
 }
 
 export interface Replaced {
-  /** The epoch of the new member list, which takes effect once the owner has opened. */
+  /** The epoch of the new member list, which takes effect once the owner begins to serve under it. */
   readonly epoch: Epoch;
   readonly members: readonly Member[];
   readonly at: Instant;
-  /** Whether the old list is given up for good. The owner opens as soon as that is durable. */
+  /** Whether reverting to the old list is ruled out. The owner begins to serve as soon as this flag is durable. */
   isOver: boolean;
 }
 
 export interface Standing {
   candidacy: Candidacy | undefined;
-  /** The list that this owner has replaced. It goes back to that list if it cannot open with the new one (R13). */
+  /** The previous member list. The owner reverts to it if it cannot get a quorum of the new list (R13). */
   replaced: Replaced | undefined;
   /** The candidate that this member last voted for. It has one vote per epoch. */
   supported: { readonly epoch: Epoch; readonly slave: SlaveId } | undefined;

@@ -1,8 +1,8 @@
 /**
  * Flow control for `raft`: limits how much of the log is in flight to each follower.
  *
- *     entry ─► little is on its way ─► sent at once
- *              └─ much is ─► it waits in the log ─► the follower acknowledges more ─► sent
+ *     entry ─► below the limit ─► sent at once
+ *              └─ at the limit ─► waits in the log ─► the follower acknowledges more ─► sent
  *
  * The other protocols make clients wait when a follower falls behind. `raft` does not, so without a limit, a stalled
  * follower's socket buffers would grow with every write (R18).
@@ -11,7 +11,7 @@ import { probe } from '../owner.ts';
 import type { Progress } from '../progress.ts';
 import type { Host, Replica } from '../replica.ts';
 
-/** Sends a follower what it has not been sent yet, as far as there is room. */
+/** Sends a follower its unsent entries, up to the limit on bytes in flight. */
 export function stream(replica: Replica, progress: Progress, host: Host): void {
   const { partition, configuration, log, committed } = replica;
   const { member, flow } = progress;
@@ -27,7 +27,7 @@ export function stream(replica: Replica, progress: Progress, host: Host): void {
   }
 }
 
-/** The follower has acknowledged more, so there is room again. */
+/** Updates the bytes in flight after an acknowledgement from the follower. */
 export function noteArrived({ acked, sent, flow }: Progress): void {
   const { mark } = flow;
   if (mark === undefined || acked < mark.seq) return;

@@ -7,8 +7,8 @@
  *           ◄── held durably ──
  *           ── committed ─────► every follower       at once, so that the followers seldom need to ask
  *
- * The log entry itself is what binds a member. So a vote need not be durable: a member that has crashed is brought in
- * sync before it takes anything new.
+ * A vote need not be durable, because only the log entry commits a member to a write. A member that has crashed is
+ * resynced before it accepts new entries.
  */
 import { settleOwner, tellCommitted } from '../owner.ts';
 import { answerReads, mayReadStrongly, ReadsAnywhere } from '../reads.ts';

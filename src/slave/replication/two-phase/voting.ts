@@ -5,12 +5,12 @@
  *                          ◄── yes │ no space │ veto ──
  *                    all have voted: the writes are evaluated and logged, or refused
  *
- * A vote is on all writes that came before the owner asked. Those that come meanwhile wait for the next vote, which is
- * one for all of them. Since nothing is logged before the vote, an abort is always definite and leaves nothing to undo.
+ * One ballot covers all writes that arrived before the owner requested it. Writes that arrive later share the next
+ * ballot. Since nothing is logged before the vote, an abort is always definite and leaves nothing to undo.
  *
- * A vote counts for one request and one epoch. When a member joins or leaves, the epoch changes, and everybody is asked
- * again. Requests and votes may get lost, so members that have not voted are asked again, under the same number: a vote
- * that comes late is still an answer to it.
+ * A vote is valid for one ballot number and one epoch. When a member joins or leaves, the epoch changes, and all
+ * members are asked again. Messages may be lost, so missing votes are requested again under the same number, which
+ * keeps late votes valid.
  *
  * Invariant: an owner logs a client's write only after each member has said yes to a request that was sent after the
  * write came.
@@ -44,7 +44,7 @@ function request({ partition }: Replica, { epoch, number }: Ballot, from: SlaveI
   host.out.voteRequest(from, { partition, epoch, number });
 }
 
-/** The vote that is under way, or was the last, if it is of the present epoch. */
+/** The current or most recent ballot, if it belongs to the current epoch. */
 function ballotOf({ role, configuration }: Replica): Ballot | undefined {
   const ballot = role.kind === 'owner' ? role.ballot : undefined;
   return ballot?.epoch === configuration.epoch ? ballot : undefined;

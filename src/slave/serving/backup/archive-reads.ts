@@ -1,5 +1,5 @@
 /**
- * What a slave answers an archiver (`common/message/archive.ts`): committed entries, and records for a base backup.
+ * Serves an archiver's requests (`common/message/archive.ts`) for committed log entries, and for base backup records.
  *
  * Answers never wait, and the slave never waits for the archiver, which is not a member and may vanish at any time
  * (A6).
@@ -118,7 +118,10 @@ export class ArchiveReads {
     return { entries, log: this.#host.isAwake() ? log : log.map(({ head: _, ...rest }) => rest) };
   }
 
-  /** Reads part of a base backup. Only at an open owner is no record newer than the table's log position (A4). */
+  /**
+   * Reads part of a base backup. Only a serving owner may: another replica may have records that are newer than its
+   * table's log position (A4).
+   */
   #part({ from, after }: NonNullable<Question['part']>, at: Timed): ArchiveRead {
     const { replicas, host } = this.#host.state;
     const replica = replicas[from.partition];

@@ -1,10 +1,10 @@
 /**
  * Counts changes to the whole cluster's data, for one server's `save` rules.
  *
- * A slave that holds every partition sees all writes itself. Any other relies on the counts that slaves report every
- * few seconds.
+ * A slave that holds every partition sees all writes itself. Otherwise it relies on the counts that all slaves report
+ * every few seconds.
  *
- * Invariant: the count grows after every change, and never falls. It may also grow without one.
+ * Invariant: the count grows after every change, and never falls. It may also grow when nothing has changed.
  */
 import { hasMember } from '../../../common/view.ts';
 import { noLibraries } from '../../../redis/scripting/libraries.ts';

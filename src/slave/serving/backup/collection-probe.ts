@@ -1,9 +1,9 @@
 /**
- * Finds out whether the pages of the large collections that a backup reads next are in the page cache, and asks the disk for all
- * missing ones together. They lie anywhere in the file, so the main thread would otherwise wait for hundreds of reads in turn.
+ * Prefetches the pages of the large collections that a backup will read next. The pages are scattered across the file,
+ * so the main thread would otherwise block on hundreds of sequential disk reads.
  *
- * The probe continues past a missing page, and looks twice as far as the reader will get. A wrong guess costs only
- * time.
+ * The probe continues past a page that is not in the page cache, and looks twice as far ahead as the backup will read.
+ * A wrong guess costs only time.
  */
 import type { Entry } from '../../../redis/keyspace/entry.ts';
 import { isLargeEntry, rootsOf } from '../../../redis/keyspace/pages/large.ts';

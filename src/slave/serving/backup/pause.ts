@@ -1,5 +1,6 @@
 /**
- * A pause: this slave holds back all new writes for a moment, so that a backup can see all slaves at one instant.
+ * Briefly pauses all new writes at this slave, so that a backup can see all slaves at one instant. A pause is *held*
+ * once all earlier writes are committed and checkpointed.
  *
  *     begun ─► everything in the logs is committed ─► and in the tables' store ─► held ─► ended by the backup
  *       └─────────── broken: its time is over, a partition has changed hands, or the host has slept ◄─────┘
@@ -8,12 +9,12 @@
  * opens its snapshot only in an unbroken pause. So there is an instant at which all slaves were held, and each snapshot
  * shows that instant. A backup that contains a write also contains every write acknowledged before that write was sent.
  *
- * A write that was answered by another owner would be missing. So this slave must have the leases when the snapshot is opened:
- * until then, nobody else has answered (P4).
+ * This slave must hold its leases when the snapshot is opened. They prove that no other owner has acknowledged a write
+ * that the snapshot would lack (P4).
  *
- * This slave times a pause by its own clock, so nobody needs to end it. A pause that begins during another ends with
- * it, so no write waits longer. Reads continue, but a connection's replies keep their order: on a gateway's link, reads
- * queue behind waiting writes. This file does not know who pauses, or why.
+ * A pause times out by this slave's own clock, so a vanished backup cannot block writes. Overlapping pauses share the
+ * first one's deadline. Reads continue, but replies keep their order: on a gateway's link, reads queue behind paused
+ * writes. This file does not know who pauses, or why.
  */
 import type { Partition } from '../../../common/ids.ts';
 import { after, FOREVER, type Instant, sooner } from '../../../common/time.ts';
@@ -21,7 +22,7 @@ import { checkpointSome } from '../../replication/checkpointer.ts';
 import { isAuthority } from '../../replication/replica.ts';
 import { type Pause, type PausedPart, replicasAmong, type SnapshotRequest, type State } from '../../state.ts';
 
-/** How long writes may be paused. Clients would notice a second, but hardly this. */
+/** The longest pause of writes, short enough that clients hardly notice. */
 export const PAUSE_MS = 200;
 
 /** Whether new writes must wait, whatever their partition. */
@@ -63,7 +64,7 @@ export function tendPauses(state: State): void {
   }
 }
 
-/** Whether the pause was never broken, so that the tables' store still has what was there when it was first held. */
+/** Whether the pause is held and was never broken, so that the table store has not changed since. */
 export function isHeldNow({ host, pauses }: State, name: string, now: Instant): boolean {
   const pause = pauses.get(name);
   if (pause?.isHeld !== true || whyBroken(pause, { now, sleptAt: host.sleptAt }) !== undefined) return false;
@@ -84,7 +85,8 @@ function whyBroken(
 }
 
 /**
- * Whether all writes are checkpointed and the leases hold. Checkpoints only once all are committed, so one suffices.
+ * Whether all writes are checkpointed and the leases hold. The checkpoint starts only when all writes are committed, so
+ * that a single checkpoint suffices.
  */
 function isSettled({ host }: State, { parts }: Pause): boolean {
   if (parts.some(({ replica: { committed, log } }) => committed < log.end.seq)) return false;

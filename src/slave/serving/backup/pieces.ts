@@ -5,8 +5,8 @@ import { after, type Instant } from '../../../common/time.ts';
 const PIECE_BYTES = 4 << 20;
 
 /**
- * The maximum number of kept answers: the log and base backup of two archivers. One more evicts the oldest, whose
- * archiver asks again.
+ * The maximum number of replies kept, enough for the log and base backup reads of two archivers. Beyond that, the
+ * oldest reply is evicted, and its archiver repeats the request.
  */
 const KEPT_MAX = 4;
 const UNREAD_MS = 30_000;

@@ -4,15 +4,15 @@
  *     a page, 8 ms ─► are clients at work? ─► a rest of 96 ms ─► a page …
  *                                     └─ no ─► the next page at once
  *
- * While a page is made, this slave does nothing else. The gateway and the reader, which often share its machine, need about as
- * much time for it again.
+ * Building a page blocks this slave. The gateway and the backup client, which often run on the same host, then spend
+ * about as much time on that page again.
  */
 import { after, type Instant, NEVER } from '../../../common/time.ts';
 
 /** The milliseconds of rest for each millisecond that a page has taken. */
 const REST_MS = 12;
 
-/** With fewer commands than this in a millisecond, rests would only make the backup longer. */
+/** The client load, in commands per millisecond, below which backups are not throttled. */
 const BUSY = 0.5;
 
 export class Rests {

@@ -1,10 +1,10 @@
 /**
- * What is intact of a table on a damaged slave, in the form of a snapshot of its store (K6).
+ * Presents the intact part of a damaged slave's table through the interface of a store snapshot (K6).
  *
  *     the memtables, which no checkpoint will store ─┐
  *     the store, without damaged pages and records ─┴─► without collections that lack a page
  *
- * It needs no real snapshot, because a damaged slave takes no writes. It does not know what is missing.
+ * No real snapshot is needed, because a damaged slave accepts no writes. Which records are missing is not known.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';

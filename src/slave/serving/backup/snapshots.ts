@@ -6,21 +6,21 @@
  *     PIAZZA SNAPSHOT OPEN partition backup [partition …]   the snapshot's name
  *     PIAZZA SNAPSHOT READ partition name slot [key [element]]
  *                                                           a page from this slot on, after this key, or from this element of
- *                                                           it on; WAIT; AGAIN; or GONE. It is of one database (`PIAZZA IN`)
+ *                                                           the key on; WAIT; AGAIN; or GONE. Covers one database (`PIAZZA IN`)
  *     PIAZZA SNAPSHOT REST partition name                   for how many milliseconds nothing should be read (`rests.ts`)
- *     PIAZZA SNAPSHOT SALVAGE partition name                SALVAGED: this slave is damaged and the last that has it, and READ
+ *     PIAZZA SNAPSHOT SALVAGE partition name                SALVAGED: this damaged slave has the last replica, and READ
  *                                                           gives what is intact (`salvage.ts`); or OK
  *     PIAZZA SNAPSHOT CLOSE partition name                  OK
  *
- * If all slaves are to be seen at one instant (`pause.ts`), these come between OPEN and the first READ:
+ * For a backup of all slaves at one instant (`pause.ts`), these commands come between OPEN and the first READ:
  *
  *     PIAZZA SNAPSHOT FILL partition name                   FILLED: a pause would be short; WAIT; or GONE
  *     PIAZZA SNAPSHOT HOLD partition name                   HELD: no write is answered from now on; or why not
  *     PIAZZA SNAPSHOT TAKE partition name                   TAKEN: the pause was held until now, and is over; or why not
  *
- * The partition comes first, since the gateway sends the command to its owner. Answers on a link come in order, so none but
- * that of HOLD waits for the disk: the reader is told to ask again (WAIT). It opens a new snapshot for what is GONE: partitions
- * that this slave does not own, or everything once the snapshot has ended.
+ * The partition is the first argument, since the gateway routes by it. Replies on a link are ordered, so only HOLD may
+ * wait for the disk; the other commands reply WAIT, and the reader retries. GONE means that this slave does not own the
+ * partition, or that the snapshot has ended. The reader then opens a new snapshot.
  *
  * The snapshot contains every write acknowledged before OPEN arrived: once ownership is confirmed, those writes are in
  * this slave's log, and the snapshot waits until the table is checkpointed to the end of that log. A later change of
@@ -90,7 +90,10 @@ export interface SnapshotHost {
   submit(request: SnapshotRequest): void;
   /** Makes the state machine renew its leases. */
   tellUse(now: Instant): void;
-  /** Runs `then` once ownership of partitions with expired leases is confirmed. `since` is when that was requested. */
+  /**
+   * Runs `then` once ownership of all partitions with expired leases is confirmed. `since` is when the confirmation was
+   * requested.
+   */
   whenSure(then: (since: Instant) => void): void;
   /** How many commands have come since the start. */
   commandCount(): number;
@@ -119,7 +122,7 @@ interface Snapshot {
   readonly size: number;
   readonly openedAt: Instant;
   usedAt: Instant;
-  /** Undefined until the owners are confirmed. */
+  /** Undefined until this slave's ownership is confirmed. */
   parts: Map<Partition, Part> | undefined;
   /** Undefined until everything is checkpointed. */
   stored: StoredSnapshot | undefined;
@@ -128,9 +131,7 @@ interface Snapshot {
   /** Why the snapshot's pause was broken, if it was. */
   why: string | undefined;
   isExact: boolean;
-  /**
-   * The partitions that the reader is willing to salvage, and for each whether it was told that salvaging is needed.
-   */
+  /** The partitions for which the reader has sent SALVAGE, each with whether the reply was SALVAGED. */
   readonly salvaged: Map<Partition, boolean>;
 }
 
@@ -204,7 +205,7 @@ export class Snapshots {
     return new Simple(`${NO} ${this.#host.state.host.self.slave} ${why}`);
   }
 
-  /** Answers REST, which also keeps the snapshot alive while the reader waits for its output. */
+  /** Answers REST. This also keeps the snapshot alive while the reader is blocked on writing the backup. */
   #rest(name: string): Reply {
     const now = this.#host.now();
     const snapshot = this.#open.get(name);
@@ -294,8 +295,7 @@ export class Snapshots {
   }
 
   /**
-   * Ends snapshots whose partitions have all been reconfigured. Commands go to the owner, so their CLOSE may have gone
-   * elsewhere.
+   * Ends snapshots whose partitions have all been reconfigured, since their CLOSE may have been routed to a new owner.
    */
   #endTransferred(): void {
     const { replicas } = this.#host.state;
@@ -371,7 +371,7 @@ export class Snapshots {
     return last === undefined || maySalvage ? GONE : refusalForDamage(state, last.replica);
   }
 
-  /** Whether everything is checkpointed. If not, that begins now. Partitions that were wiped are dropped. */
+  /** Whether all parts are checkpointed. Starts the missing checkpoints, and drops the parts that were wiped. */
   #checkpointAll(parts: Map<Partition, Part>): boolean {
     const lacking: Partition[] = [];
     for (const [partition, part] of parts) {
@@ -408,7 +408,7 @@ export function placeIn(
 const isCheckpointed = ({ table, seq }: Part): boolean =>
   !table.hasLeftovers && table.checkpointed.seq >= seq;
 
-/** Whether a part is unusable: its table was wiped, or another owner now decides the fate of the end of its log. */
+/** Whether a part is unusable: its table was wiped, or a new owner may truncate entries that it needs. */
 function isVoid(part: Part): boolean {
   const { replica, table, seq } = part;
   const isElsewhere = replica.role.kind !== 'owner' || replica.log.end.seq < seq;

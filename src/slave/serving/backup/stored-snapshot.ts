@@ -1,4 +1,4 @@
-/** The store's snapshot for a backup, and which of its records the reader may still ask for. */
+/** Wraps the store snapshot of a backup, and tracks which records the backup may still read. */
 import type { Partition } from '../../../common/ids.ts';
 import { type Reply, Simple } from '../../../common/reply.ts';
 import type { Instant } from '../../../common/time.ts';
@@ -13,7 +13,10 @@ import { StoredDatabases } from './stored-databases.ts';
 import type { LongSnapshot, TableStore } from '../../../storage/table-store.ts';
 import { backupPageOf } from './backup-page.ts';
 
-/** The page is partly built. The reader must ask again at once, or writers could add keys faster than it skips them. */
+/**
+ * The reply if a page is only partly built. The reader must retry at once, or writers could add keys faster than the
+ * read skips them.
+ */
 const AGAIN = new Simple('AGAIN');
 
 export interface Asked extends Pick<StoredPart, 'database' | 'time'> {

@@ -5,7 +5,7 @@
  * blocked. The second is the outcome.
  *
  * Invariants
- *   1. A waiter whose first answer is an error has taken nothing, and does not wait.
+ *   1. A waiter (a blocked command) whose first answer is an error has consumed nothing, and is not blocked.
  *   2. A client of this process gets one outcome, and not before the first answer.
  */
 import { invariant } from '../../../common/invariant.ts';
@@ -119,7 +119,8 @@ export class BlockingCommands {
   #onFirstAnswer(waiter: Waiter, reply: Reply, args: readonly Buffer[]): Reply {
     const known = this.#known.get(waiter.ticket);
     if (known !== undefined) known.isAnswered = true;
-    // A served waiter's outcome is reported separately. A refusal here would make its server resend the command.
+    // A served waiter's outcome is reported separately. An error here would make the client's server resend the
+    // command.
     if (waiter.isServed) return waiter.since;
     if (known !== undefined && waiter.blocked !== undefined && !(reply instanceof Failure)) {
       this.#retryLater(known, waiter.rule.retryMs?.(args));

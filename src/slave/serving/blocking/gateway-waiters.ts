@@ -1,4 +1,4 @@
-/** The blocked clients of gateways at this slave: the commands and notices of `redis/blocking/link-words.ts`. */
+/** Handles clients that block at this slave through a gateway, using the protocol of `redis/blocking/link-words.ts`. */
 import { type Partition, partition as partitionAt } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
@@ -18,7 +18,10 @@ import { dedupTableOf } from '../write-batch.ts';
 import type { BlockingCommands, Caller } from './blocking-commands.ts';
 import type { Delivery, GatewayLink, Waiter } from './waiters.ts';
 
-/** How long writes that would wake a gateway's clients wait for its reply to a probe. Then its waiters are dropped. */
+/**
+ * The timeout of a liveness probe to a gateway. Writes that would wake its clients wait for the probe. On timeout, the
+ * gateway's waiters are dropped.
+ */
 export const PROBE_MS_MAX = 250;
 
 const notBlocking = new Failure('ERR this is no blocking command of a gateway');
@@ -98,7 +101,10 @@ export class GatewayWaiters {
     return OK;
   }
 
-  /** `PIAZZA DELIVERED partition`. Runs as a write, so that its reply follows the deliveries that it counts. */
+  /**
+   * `PIAZZA DELIVERED partition` returns the number of the last reply delivered to this gateway's blocked clients. It
+   * runs as a write, so that it is answered after those deliveries.
+   */
   delivered(client: SlaveClient, [index]: readonly Buffer[]): void {
     const partition = this.#partitionIn(index);
     const link = this.#linkOf(client);

@@ -3,7 +3,8 @@
  *
  *     RPUSH k x ─► k is ready ─► its first waiter's command runs again ─► one entry of the log has both ─► committed ─► answers
  *
- * The reply to a gateway's client is a *delivery*. It is cached like a destructive read, so that it outlasts this owner.
+ * The reply to a gateway's blocked client is called a *delivery*. It goes into the replicated reply cache, so that it
+ * survives a failover.
  *
  * Invariant: a write that wakes a waiter is evaluated only if every gateway with waiters has recently sent something.
  * Otherwise the clients of a gateway that died silently would keep consuming elements.
@@ -123,7 +124,7 @@ function mayHaveSomething({ readView }: PendingEntry, key: Key, { rule }: Queue)
   return entry !== undefined && typeOf(entry) === rule.type;
 }
 
-/** Runs the waiter's command again. Returns false if that has found nothing. */
+/** Reruns the waiter's command. Returns false if the command still finds nothing. */
 function serve(serving: Serving, waiter: Waiter): boolean {
   const { state, batch, pendingEntry } = serving;
   const { blocked } = waiter;

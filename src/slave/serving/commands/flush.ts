@@ -1,9 +1,9 @@
 /**
  * `PIAZZA FLUSH partition [database [swaps]]` empties a partition with one log entry, however many keys it has.
  *
- * The reply is 1 on success. It is 0 if the keys must be deleted one by one, because there are many, another database
- * also has keys, and the database cannot be discarded. It is 2, and nothing is done, if `swaps` does not match: `swaps`
- * is the checksum of the database map, or -1 if no databases are swapped.
+ * The reply is 1 on success. It is 0 if the caller must delete the keys one by one: there are many, another database
+ * also has keys, and deleting in the background is not possible. It is 2, and nothing is done, if a SWAPDB has
+ * intervened. To detect that, `swaps` is the checksum of the database map, or -1 if no databases are swapped.
  */
 import { databaseOf, DATABASES_MAX, isHidden, type Partition } from '../../../common/ids.ts';
 import { supports } from '../../../common/feature-version.ts';

@@ -1,4 +1,6 @@
-/** What a server of the cluster says first on a connection, so that the slave knows what the connection is for. */
+/**
+ * Parses the greeting: the first command that another server of the cluster sends, to declare a connection's purpose.
+ */
 import { MEANT_FOR } from '../../../common/address.ts';
 import { Failure } from '../../../common/reply.ts';
 import { textOf } from '../../../redis/commands/errors.ts';

@@ -1,4 +1,4 @@
-/** FUNCTION LOAD, DELETE, FLUSH and RESTORE at a slave: the coordination server does them (L9). */
+/** Forwards FUNCTION LOAD, DELETE, FLUSH and RESTORE from a slave to the coordination server (L9). */
 import { Failure } from '../../../common/reply.ts';
 import { orderErrorOf } from '../../../common/message/order-errors.ts';
 import type { LibrariesChange } from '../../../redis/scripting/libraries.ts';

@@ -1,5 +1,6 @@
 /**
- * The gateway links that relay pub/sub messages while some server lacks support for the mesh (`gateway/io/relay.ts`).
+ * The gateway links that relay pub/sub messages during a rolling upgrade, while some server cannot yet use the direct
+ * server-to-server mesh (`gateway/io/relay.ts`).
  */
 import type { Reply } from '../../../common/reply.ts';
 import { wrongArity } from '../../../redis/commands/errors.ts';
@@ -18,7 +19,7 @@ export class Relays {
     return this.#earlier > 0;
   }
 
-  /** `words` is what follows the greeting. A gateway of the previous release sends none. */
+  /** `words` are the greeting's arguments. A gateway of the previous release sends no arguments. */
   opened(link: Listener, words: readonly Buffer[]): void {
     this.closed(link);
     this.#links.set(link, words.length === 0);
@@ -37,7 +38,7 @@ export class Relays {
   }
 }
 
-/** `PIAZZA DELIVER …`. Answers how much was delivered, so that the gateway knows how much is still on its way. */
+/** `PIAZZA DELIVER …`. Replies with the message's size, so that the gateway can track its bytes in flight. */
 export function deliverRelayed(words: readonly Buffer[], pubsub: PubSub): Reply {
   const message = messageOf(words);
   if (message === undefined) return wrongArity('piazza|deliver');

@@ -48,7 +48,7 @@ const restless = fault(
   'partitions or databases keep changing while KEYS reads them from the disk',
 );
 
-/** SCAN, KEYS or RANDOMKEY begins when the client's earlier commands are done. If it has to wait, so do the later ones. */
+/** Runs SCAN, KEYS or RANDOMKEY after the client's earlier commands. Later commands wait until it is answered. */
 export function lookAtOwned(client: SlaveClient, deps: Omit<Looking, 'since' | 'answer' | 'restarts'>): void {
   const { connection } = client;
   const ticket = connection.defer();
@@ -128,7 +128,7 @@ interface ScatterGatherDeps {
   readonly since: Instant;
 }
 
-/** FLUSHALL or FLUSHDB at a slave: deletes the keys that it owns, and then says how that went. */
+/** FLUSHALL or FLUSHDB at a slave: deletes the keys that the slave owns, and passes the reply to `then`. */
 export function flushOwned(
   deps: ScatterGatherDeps,
   { partitions, database }: { readonly partitions: number; readonly database: number | undefined },

@@ -1,4 +1,4 @@
-/** `PIAZZA TRACE command …` at a slave: the command's reply, and where its time went here (`common/message/trace.ts`). */
+/** `PIAZZA TRACE command …` at a slave: adds a timing breakdown to the command's reply (`common/message/trace.ts`). */
 import type { Partition } from '../../../common/ids.ts';
 import { encodeSpans, rounded } from '../../../common/message/trace.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';

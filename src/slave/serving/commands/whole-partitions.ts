@@ -1,4 +1,4 @@
-/** What gateways ask of whole partitions: `PIAZZA SCANPART`, `KEYSPART`, `CURSORPART` and `DATABASES` (`piazza-commands.ts`). */
+/** Parses gateways' reads of whole partitions: `PIAZZA SCANPART`, `KEYSPART`, `CURSORPART` and `DATABASES`. */
 import { textOf, wrongArity } from '../../../redis/commands/errors.ts';
 import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
 import { integerOf } from '../../../redis/commands/parse/integer.ts';
@@ -16,7 +16,7 @@ import { badPlace, databasesIn, type KeysPage, keysPageOf, type Page, pageOf } f
 
 export interface Asked {
   readonly name: keyof typeof questions;
-  /** What follows the name. */
+  /** The arguments after the subcommand's name. */
   readonly args: readonly Buffer[];
   readonly database: number;
 }
@@ -33,7 +33,7 @@ export function lookOf(state: State, asked: Asked): (KeyLocation & { readonly lo
 
 type Question = (state: State, partition: Partition, asked: Asked) => Look | Failure;
 
-/** `PIAZZA DATABASES partition [COUNTS]`: gateways of the version before do not understand counts. */
+/** `PIAZZA DATABASES partition [COUNTS]`. Key counts are optional, since older gateways do not understand them. */
 const databases: Question = (state, partition, { args }) => {
   const hasCounts = args[1] !== undefined && isWord(args[1], 'counts');
   return () => databasesIn(state, partition, hasCounts);

@@ -1,9 +1,11 @@
 /**
  * Decides when clients' commands are fed to the state machine. A log entry costs more than ten commands do, and
  * back-to-back entries would wait for the same disks anyway. So with one partition, writes are batched while an entry
- * is open (uncommitted). Clients that write again at once also wait for each other, as a *wave* (`common/wave.ts`).
+ * is open (uncommitted). A batch also waits for clients that tend to send their next write right after a reply; such a
+ * group of clients is a *wave* (`common/wave.ts`).
  *
- * Invariant: commands are fed in the order in which they came: with the next answers, after `HELD_MS_MAX`, or with their wave.
+ * Invariant: commands are fed in arrival order. A delayed command is fed when the state machine next answers, after
+ * `HELD_MS_MAX`, or when its wave is complete.
  */
 import type { Instant } from '../../../common/time.ts';
 import { Wave, WAVE_WRITES_MAX, type WaveOptions, type Writer } from '../../../common/wave.ts';
@@ -11,8 +13,8 @@ import type { State } from '../../state.ts';
 import type { Request } from '../request.ts';
 
 /**
- * The longest wait for an open entry. Where commits take longer, as between regions, several entries should be in
- * flight.
+ * The longest that a batch waits for the previous entry to commit. With slower commits, as between regions, it is
+ * better to have several entries in flight.
  */
 const HELD_MS_MAX = 4;
 
@@ -29,7 +31,7 @@ export class Batches {
   readonly #clock: WaveOptions['clock'] | undefined;
   readonly #wave: Wave | undefined;
   #gathered: Request[] = [];
-  /** Whether all that is gathered belongs to the wave. */
+  /** Whether all gathered requests are writes of the current wave. */
   #isWaveOnly = true;
   #isFeeding = false;
   #hasTimer = false;

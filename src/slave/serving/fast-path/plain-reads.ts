@@ -1,13 +1,13 @@
 /**
  * The fast path for plain reads: GET, MGET, EXISTS and PING, answered straight from the input buffer.
  *
- *     *2 $3 GET $n key ─► may we? ─► answer cache ─► output ─► next command … ─► may we still? ─► sent, or taken back
+ *     *2 $3 GET $n key ─► leases valid? ─► answer cache ─► output ─► next command … ─► still valid? ─► send or retract
  *
  * The fast path stops at any other command, incomplete input, an expired key, a large or cold value, or a partition
  * that this slave may not serve now. `data-commands.ts` handles the commands from there on. The caller checks that the
  * connection's state allows the fast path (`SlaveCommands.answerInPlace`).
  *
- * Invariant: an answer is the one that `data-commands.ts` would give.
+ * Invariant: every reply is identical to what `data-commands.ts` would send.
  */
 import { isPast, NEVER } from '../../../redis/keyspace/time.ts';
 import { SHORT_KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
@@ -31,7 +31,7 @@ import { prefetch } from '../prefetch/cold-keys.ts';
 import { WordsInPlace } from './words-in-place.ts';
 import { noteBroken } from '../../replication/table-damage.ts';
 
-/** Room for the head of a list, or for an answer without a value. */
+/** The output space needed for an array header, or for a reply without a value. */
 const SHORT_BYTES = 16;
 
 const ascii = (text: string): Buffer => Buffer.from(text, 'latin1');
@@ -53,7 +53,7 @@ const NULL3 = ascii('_\r\n');
 export class PlainReads {
   readonly #host: DataHost;
   readonly #state: State;
-  /** Command statistics. A retracted reply is counted twice, which happens only when a lease has just expired. */
+  /** Command statistics. A command counts twice if its reply is retracted because a lease has just expired. */
   readonly #figures: CommandFigures;
   /** Which command was answered last, and which is being answered. */
   #last = AT.get;
@@ -83,7 +83,7 @@ export class PlainReads {
     return commands[this.#last]?.name ?? '';
   }
 
-  /** Answers commands until one is not plain. Returns how many it has answered. */
+  /** Answers commands up to the first that the fast path cannot handle. Returns how many were answered. */
   answer(input: Input, output: Output, protocol: 2 | 3): number {
     const { view, host } = this.#state;
     // In protocols with strong reads at followers, a read may have to ask other members first.
@@ -105,7 +105,7 @@ export class PlainReads {
     if (count === 0) return 0;
     const now = this.#host.now();
     if (now >= this.#until || !this.#host.isAwake()) return 0;
-    // Commands that come together are usually of one kind.
+    // Charge the whole time to the last command, since pipelined commands are usually of one kind.
     this.#figures.addTime(this.#last, now - this.#now, count);
     input.at = end;
     output.at = this.#at;
@@ -185,7 +185,7 @@ export class PlainReads {
     return isFound;
   }
 
-  /** The cache's entry for the key that was read last. NONE: this read is not plain. */
+  /** The cache entry for the key just parsed, or `NONE` if the fast path cannot serve it. */
   #find(): number {
     const { bytes, from, to } = this.#words;
     if (to - from > SHORT_KEY_BYTES_MAX) return NONE;
@@ -227,7 +227,7 @@ export class PlainReads {
     this.#slot ??= slot;
     const replica = this.#state.replicas[partitionOf(slot, this.#partitions)];
     if (replica === undefined || slot !== this.#slot || !isAuthority(replica, this.#now)) return undefined;
-    // The answer cache has the keys that are stored in database 0.
+    // The answer cache covers only physical database 0, so it is unusable if SWAPDB has remapped that.
     if (replica.table.isDamaged || replica.table.databaseMap?.stored(0) !== 0) return undefined;
     this.#uses = usesOf(this.#state, replica, this.#now);
     if (replica.authorityUntil < this.#until) this.#until = replica.authorityUntil;

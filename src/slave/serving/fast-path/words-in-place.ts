@@ -78,5 +78,5 @@ export class WordsInPlace {
   }
 }
 
-/** Past the end of the bytes, this is not a number, and no comparison with it is true. */
+/** The digit's value. Past the end of the buffer the result is NaN, so every comparison with it is false. */
 const digitAt = (bytes: Buffer, at: number): number => (bytes[at] as number) - ZERO;

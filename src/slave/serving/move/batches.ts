@@ -1,14 +1,15 @@
 /**
- * `PIAZZA APPLY`: replays commands from a move's source, in one write that also advances the partition's applied offset
- * for that source.
+ * `PIAZZA APPLY`: replays a batch of commands from the source of a move (a live migration from Redis). The same write
+ * advances the partition's applied offset in that source's stream.
  *
  * An applied offset is a hidden record that is written already expired. It survives while the move suspends expiry, and
  * the sweep removes it afterwards.
  *
  * Invariants (protocol T3, T4)
  *   1. The commands are done if and only if the applied offset changes from `from` to `to`, in the same log entry.
- *   2. The reply is the applied offset afterwards, or an error, and then nothing was done.
- *   3. A batch of one FLUSHDB or FLUSHALL is the exception: it deletes some keys each time, and changes the applied offset when none is left.
+ *   2. The reply is the resulting applied offset. After an error reply, nothing has changed.
+ *   3. Exception: a batch of one FLUSHDB or FLUSHALL deletes only some keys per call, and advances the offset once
+ *      no key is left.
  */
 import { key, type Key, keyElsewhere, APPLIED_OFFSETS } from '../../../common/ids.ts';
 import { failedInBatch, mismatchText, type MoveStage } from '../../../common/move.ts';
@@ -30,8 +31,8 @@ import { clearSome } from './clearing.ts';
 const APPLY = Buffer.from('APPLY');
 
 /**
- * The stages that accept batches. An outbound move writes markers, and knows from their notifications that it has
- * received all earlier changes. Its applied offsets expire at once.
+ * The move stages in which batches are accepted. An outbound move uses batches to write marker keys: once it is
+ * notified of a marker, it has received all earlier changes. Its applied offsets expire at once.
  */
 const TAKES_BATCHES: readonly MoveStage[] = ['in', 'out'];
 
@@ -74,7 +75,9 @@ function apply(state: State, batch: Batch, writeSet: WriteSet): Reply {
   return to;
 }
 
-/** Returns 0 when all is done. */
+/**
+ * Runs the commands. Returns 0 if the batch is complete, or the number of keys that an unfinished flush has deleted.
+ */
 function carryOut(
   state: State,
   { partition }: Batch,
@@ -107,7 +110,7 @@ function appliedOffsetOf(writeSet: WriteSet, batch: Batch): number {
 function runAll(writeSet: WriteSet, commands: readonly Unchecked[], holdsAll: boolean): void {
   const isLate = writeSet.timer();
   for (const [index, command] of commands.entries()) {
-    // A single command cannot be halved, so it may take as long as it needs.
+    // The sender splits a slow batch and retries. A single command cannot be split, so it has no time limit.
     if (index > 0 && isLate()) throw TOO_SLOW;
     const reply = run(writeSet, command, holdsAll);
     if (reply instanceof Failure) throw new Refusal(failedInBatch(index, reply.text));

@@ -1,4 +1,7 @@
-/** `PIAZZA MOVE CLEAR id partition`: deletes some of what a move has copied, when it begins anew or is given up. */
+/**
+ * `PIAZZA MOVE CLEAR id partition`: deletes a batch of the keys that a live migration has copied, when that migration
+ * restarts or is abandoned.
+ */
 import { databaseOf, isHidden, type Key, type Partition } from '../../../common/ids.ts';
 import { mismatchText } from '../../../common/move.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
@@ -13,7 +16,7 @@ import { costOfKey } from '../../tables/expired.ts';
 import type { ClientCommand } from '../request.ts';
 import { committedOf } from '../scan.ts';
 
-/** How many short keys one such write deletes. That takes some milliseconds. */
+/** The number of short keys that one call deletes, which takes a few milliseconds. */
 const BUDGET = 4_096;
 
 /** `words`: what follows MOVE. The reply is the number of deleted keys: 0 once the partition is empty. */

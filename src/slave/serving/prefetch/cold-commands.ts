@@ -1,9 +1,9 @@
 /**
- * A client whose keys are not in memory waits for the disk by itself, and the others go on.
+ * Suspends a client while its keys are prefetched from disk, so that other clients are not blocked.
  *
- *     a batch of commands ─► all its keys are asked for at once ─► the connection is held back ─► they are there ─► it goes on
+ *     a batch of commands ─► prefetch all its keys ─► suspend the connection ─► keys are in memory ─► resume
  *
- * To the slave that is as if the commands had come later. Whatever is still missing then is read in the main thread.
+ * To the rest of the slave, the commands simply arrive later. Any data still missing by then is read synchronously.
  *
  * Invariant: a command waits once, or once for each page of a scan, and each time `WAIT_MS_MAX` at most.
  */
@@ -28,12 +28,13 @@ export const WAIT_MS_MAX = 1_000;
 const SLICE_MS = 1;
 const OPEN_KEYS_MAX = 128;
 
-/**
- * The maximum number of clients resumed per turn, since a client whose keys are in memory must wait for all of them.
- */
+/** The maximum number of clients resumed per event-loop turn, since their commands delay all other clients. */
 const RELEASED_MAX = 4;
 
-/** How long after any activity each turn polls for pages. An SSD answers sooner than the shortest timer fires. */
+/**
+ * For this long after any activity, prefetches are polled in every event-loop turn, since an SSD responds faster than
+ * the shortest timer.
+ */
 const SPIN_MS = 0.3;
 
 export interface ColdHost extends Pick<Clock, 'now' | 'after'> {

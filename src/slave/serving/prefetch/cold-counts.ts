@@ -1,4 +1,7 @@
-/** Without an index of keys, a count looks up each key of the memtables. That is done a slice at a time while its client waits. */
+/**
+ * Prefetches for commands that count keys. Without the in-memory key index, counting must look up every memtable key in
+ * the store. This is done in slices, while only the requesting client waits.
+ */
 import { READS_AT_ONCE } from '../../../storage/prefetch/read-together.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { isWord } from '../../../redis/commands/parse/word.ts';

@@ -1,4 +1,4 @@
-/** Which records of the store a command is going to read, as far as its words tell. A wrong guess costs only time. */
+/** Predicts from a command's arguments which records it will read, for prefetching. A wrong guess costs only time. */
 import { DATABASES_MAX, type Key, keysIn } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { partitionOf, slotOf } from '../../../common/slot.ts';
@@ -28,7 +28,10 @@ export interface ReadingCommand {
   readonly keys: readonly Key[];
 }
 
-/** `selected`: the database of the connection. `isReplacedRead`: the owner reads what any write replaces. */
+/**
+ * Parses a command, or returns undefined if it reads no keys. `selected` is the connection's database. With
+ * `isReplacedRead`, plain overwrites also count as reading the old value.
+ */
 export function readingCommandOf(
   words: readonly Buffer[],
   selected: number,

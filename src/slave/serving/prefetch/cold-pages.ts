@@ -1,6 +1,6 @@
 /**
- * Finds out which pages of a collection a command is going to read: by a dry run, which stops at each page that is not in memory.
- * Its write set is dropped, so it changes nothing.
+ * Prefetches the collection pages that a command will read. They are found by a dry run, which stops at each page that
+ * is not in memory. The dry run's write set is discarded, so it changes nothing.
  */
 import type { Key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';

@@ -1,6 +1,4 @@
-/**
- * Prefetches the store pages that a page of a scan will read, including gateways' scans. A wrong guess costs only time.
- */
+/** Prefetches the disk pages for the next batch of a scan, including gateways' scans. A wrong guess costs only time. */
 import { Failure } from '../../../common/reply.ts';
 import { keyAbove } from '../../../common/store/ordered-store.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
