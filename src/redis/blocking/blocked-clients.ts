@@ -1,5 +1,6 @@
 /**
- * The blocked clients of one server: BLPOP and its relatives (protocol, W9). They wait at the owner, which serves them in order.
+ * One server's clients that are blocked in BLPOP and the like (protocol, W9). Each has a wait registered at its key's
+ * owner, which serves waits in order of arrival.
  *
  *     BLPOP ─► a wait at the owner ─┬─► a reply: answered
  *                  ▲                ├─► nil: the wait was withdrawn, or the owner has dropped it ─┐
@@ -9,8 +10,8 @@
  * This file handles the timeouts. Commands and replies are handled by `blocking-command.ts`.
  *
  * Invariants
- *   1. A client is told that its time is over only after an owner has found nothing for it.
- *   2. A client does not leave before the outcome of its wait, which may be an element, unless its connection has closed.
+ *   1. A client gets a timeout reply only after an owner has run its command and found no data.
+ *   2. A connected client is not released until its pending wait has returned, since that may bring an element.
  */
 import { noteProgress } from '../../common/progress.ts';
 import type { Clock } from '../../common/runner.ts';

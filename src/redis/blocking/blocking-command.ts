@@ -1,6 +1,6 @@
 /**
- * A client's blocking command: what is sent to the owner for it, what the replies mean, and what the client is told in the end.
- * The command's row says how (`rule.ts`), and `blocked-clients.ts` decides when.
+ * One client's blocking command: sends it to the key's owner, interprets the replies, and finally answers the client.
+ * The command's `BlockingRule` (`rule.ts`) describes how it blocks, and `blocked-clients.ts` controls the timing.
  */
 import { isLostPartition, refusalIn } from '../../common/fault.ts';
 import { type Key, keysIn } from '../../common/ids.ts';
@@ -23,7 +23,7 @@ import type { Command, Wait } from './wait.ts';
 
 export interface BlockingClient extends Pausable {
   database: number;
-  /** The mark of the current command, if it has one (`common/mark.ts`). */
+  /** The id of the current command for client-side caching, if any (`common/mark.ts`). */
   mark?: Mark | undefined;
   reply(reply: Reply): void;
   defer(blocks?: boolean): Ticket;
@@ -37,7 +37,7 @@ export interface BlockingClient extends Pausable {
 
 /** The slave or the gateway: how its clients reach the owners of keys. */
 export interface Router<C> {
-  /** Sends a command behind everything that the client has sent before. The answer goes to this ticket. */
+  /** Sends a command to the owner, after all the client's earlier commands. The reply goes to `ticket`. */
   ask(client: C, spec: CommandSpec, request: Request, ticket: Ticket): void;
   /** Whether owners can keep blocked clients waiting. Defaults to true. */
   keepsWaiters?(): boolean;
@@ -56,11 +56,11 @@ type Send = (command: Command, ticket: Ticket) => void;
 
 const unblocked = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 
-/** Whether the command may block with these arguments, or is refused for them. */
+/** Whether this is a blocking call. Also true if the blocking rule rejects the arguments. */
 export const mayBlock = ({ blocks }: CommandSpec, args: readonly Buffer[]): boolean =>
   blocks?.timeout(args) !== undefined;
 
-/** Answers the command, or blocks the client with its later commands. Returns false, and does nothing, if it is no blocking call. */
+/** Answers the command at once, or blocks the client. Returns false, and does nothing, if this call cannot block. */
 export function block<C extends { readonly connection: BlockingClient }>(
   client: C,
   { spec, args, denial }: Command & Pick<Setup, 'denial'>,
@@ -76,7 +76,7 @@ export function block<C extends { readonly connection: BlockingClient }>(
     connection.reply(timeoutMs);
     return true;
   }
-  // The command may have named its own database, which is no longer the selected one at a retry.
+  // Pin the database: `PIAZZA IN` selects one only temporarily, so it may differ by the time of a retry.
   const send: Send = (sent, ticket) =>
     inDatabase(connection, database, () => router.ask(client, sent.spec, requestOf(sent.args), ticket));
   // Copy the arguments, since a request's bytes are valid only during this event-loop turn.
@@ -140,7 +140,7 @@ class BlockingCommand implements WaitingRequest {
     this.#allKeys = keysIn(client.database, keysOf(spec, args));
     this.client = client;
     this.keys = rule.keys?.(this.#allKeys) ?? this.#allKeys;
-    // Alone in its queue, a client is woken by every change, and is behind nobody.
+    // With `wakes: 'all'`, each client gets its own queue, so that every change wakes it and it waits for nobody.
     this.group = rule.wakes === 'all' ? this : (rule.queue?.(args) ?? spec.group);
     this.timeoutMs = timeoutMs;
     this.retryMs = rule.retryMs?.(args);
@@ -159,8 +159,8 @@ class BlockingCommand implements WaitingRequest {
   ask(hear: (finding: Finding) => void, ready?: Key): void {
     this.client.restartClock?.();
     if (this.#resolve === undefined) return this.#attempt(hear, ready);
-    // A blocking command's helper queries carry no mark. Their change report would pass for the command's, and hold
-    // invalidations back until its reply (M10).
+    // Clear the mark during the helper queries. Otherwise their reports would be mistaken for the blocking command's
+    // report, and invalidations would be delayed until its reply (M10).
     const { mark } = this.client;
     this.client.mark = undefined;
     this.#resolve(this.#args, this.#query, (resolved) => {

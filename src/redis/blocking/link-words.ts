@@ -1,14 +1,15 @@
 /**
- * What a gateway and an owner say to each other about blocked clients, on the gateway's link for commands (protocol, W13 to W15).
+ * The messages about blocked clients ("waiters") between a gateway and a partition owner (protocol, W13 to W15). A
+ * "delivery" is the numbered reply that the owner sends when it serves a waiter.
  *
  *     PIAZZA BLOCK id since command …    ─► its reply, or the time since which it waits
  *     PIAZZA DELIVERED partition         ─► the number of the last delivery
- *     PIAZZA UNBLOCKALL partition heard  ─► the deliveries after `heard`, the number of the last, and whether none is missing
- *     PIAZZA UNBLOCK id                     this waiter takes nothing more
- *     PIAZZA SERVED [partition number]      the gateway is there, and has the deliveries up to this number
+ *     PIAZZA UNBLOCKALL partition heard  ─► deliveries after `heard`, the last number, and whether all were kept
+ *     PIAZZA UNBLOCK id                     cancels this waiter
+ *     PIAZZA SERVED [partition number]      the gateway is alive, and has the deliveries up to this number
  *
- * The first three are numbered writes. The others are sent at once, and overtake them.
- * The owner sends *notices* unasked, as pushes, which count as no reply.
+ * The first three commands are writes with sequence numbers. The last two are sent at once, and may overtake them. The
+ * owner sends unsolicited *notices* as RESP pushes, so they are not mistaken for replies.
  */
 import { type Partition, partition } from '../../common/ids.ts';
 import { isList, type Reply } from '../../common/reply.ts';

@@ -39,14 +39,14 @@ interface Syntax {
   readonly plain: (args: Args) => Args;
   /** The index of the timeout argument. A negative index counts from the end. */
   readonly timeoutAt: number;
-  /** Whether the one element that was taken stands beside its key in the reply. */
+  /** Whether the reply is flattened from `[key, [element]]` to `[key, element]`. */
   readonly isFlat: boolean;
   readonly rule: Pick<BlockingRule, 'keys' | 'retry' | 'probe' | 'onWrongType'>;
 }
 
 const ONE = Buffer.from('1');
 
-/** A blocked client retries with the ready key alone, since another may be of another type by now. */
+/** The rule for popping from any of several keys. A retry names only the ready key: others may have changed type. */
 const onAnyKey = (retry: NonNullable<BlockingRule['retry']>): Syntax['rule'] => ({
   retry,
   probe: (keys, query, hear) =>
@@ -87,8 +87,8 @@ const moving: Syntax = {
   isFlat: false,
   rule: {
     keys: (keys) => keys.slice(0, 1),
-    // The destination is named so that its partition is checked, but it may exist. The source is named twice, so a
-    // count above 1 means that the source exists.
+    // The destination is included only so that its partition is checked, and may add 1 to the count. The source is
+    // listed twice, so a count above 1 means that the source exists.
     probe: (keys, query, hear) =>
       query('exists', [...keys.slice(0, 1), ...keys].map(keyBytes), (count) =>
         hear(typeof count === 'number' ? count <= 1 : undefined),

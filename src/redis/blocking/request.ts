@@ -30,7 +30,7 @@ export interface BlockedRequest {
   readonly isWokenBy: (events: readonly string[]) => boolean;
   /** Asks the owner once. `ready`: the key for which a blocked client was woken. */
   ask(hear: (finding: Finding) => void, ready?: Key): void;
-  /** Asks whether any of the keys exists, without popping anything. `isEmpty` is undefined if the owner did not say. */
+  /** Asks whether any of the keys exists, without popping. `isEmpty` is undefined if that could not be determined. */
   probe(hear: (isEmpty: boolean | undefined) => void): void;
   end(ending: Ending): void;
 }

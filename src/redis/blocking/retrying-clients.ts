@@ -1,5 +1,6 @@
 /**
- * Blocked clients during an upgrade, while owners of an earlier version keep no waiters: their server retries for them (protocol, W16).
+ * The fallback for blocking commands during a rolling upgrade. Older owners cannot queue blocked clients, so the
+ * client's server retries the command whenever a key changes (protocol, W16). A "round" is one batch of such retries.
  *
  *     BLPOP ─► nobody is blocked at its keys ─► it asks the owner ─► an element: answered
  *        └───► others are ─► it probes ─► something is there: it asks after them   │
@@ -14,7 +15,7 @@
  *
  * Invariants
  *   1. A client is blocked only after an owner has found nothing for its command. Only such a client can time out.
- *   2. After a key changes, a round stays due for it until a round that began after the change has found nothing.
+ *   2. After a key changes, rounds continue until a round that started after the change finds the key empty.
  *   3. A key has one round at a time, made of the longest-waiting clients. Their attempts reach the owner in that
  *      order.
  *   4. A client whose attempt may pop an element does not leave before the reply, unless its connection has closed.
@@ -193,8 +194,8 @@ export class RetryingClients {
   }
 
   /**
-   * Admits a newcomer. It must not pop an element that is due to blocked clients, even one that this server has not
-   * heard of yet.
+   * Admits a newcomer. It must not pop an element that belongs to already blocked clients, even if this server has not
+   * yet been notified of that element.
    */
   #enter(waiter: Waiter): void {
     if (!waiter.queues.some(hasBlocked)) return this.#askFirst(waiter);
@@ -208,7 +209,7 @@ export class RetryingClients {
     });
   }
 
-  /** A newcomer asks for all its keys, in their order. */
+  /** Makes a newcomer's first attempt, which tries all its keys in order. */
   #askFirst(waiter: Waiter): void {
     waiter.isAsking = true;
     waiter.request.ask((finding) => {
@@ -230,7 +231,7 @@ export class RetryingClients {
     });
   }
 
-  /** The owner has found nothing for a newcomer. */
+  /** Blocks a newcomer, after the owner has found no data for it. */
   #block(waiter: Waiter): void {
     if (waiter.isOver) return this.#leave(waiter, 'timeout');
     waiter.isBlocked = true;
@@ -291,7 +292,7 @@ export class RetryingClients {
     if (finding === undefined) queue.due = Math.max(queue.due, 2 * round.length);
     else this.#decide(queue, finding, queue.rounds);
     if (finding === 'refused') this.#clock.after(PAUSE_MS, () => this.#wake(queue));
-    // The other keys of these clients have had to wait, so they come first.
+    // Serve these clients' other keys first, since their rounds had to wait for this one.
     for (const { queues } of round) for (const other of queues) if (other !== queue) this.#serve(other);
     this.#serve(queue);
   }
@@ -309,7 +310,7 @@ export class RetryingClients {
     }
   }
 
-  /** Resumes a newcomer after the data that its probe saw is gone from the keys on which others are blocked. */
+  /** Resumes a newcomer whose probe saw data, once a round has emptied the keys it shares with blocked clients. */
   #lookAgain(waiter: Waiter): void {
     if (waiter.queues.length === 1) this.#block(waiter);
     // Several keys must be found empty at the same moment.

@@ -12,7 +12,7 @@ import type { Finding } from './request.ts';
 
 type Args = readonly Buffer[];
 
-/** Sends another command to the owner, in the client's database and behind all that the client has sent. */
+/** Sends a helper command to the owner, in the client's database and after the client's earlier commands. */
 export type Query = (name: string, args: Args, hear: (reply: Reply) => void) => void;
 
 export interface BlockingRule {
@@ -41,13 +41,13 @@ export interface BlockingRule {
   readonly isWokenBy: (events: readonly string[]) => boolean;
   /** If time alone can make a key ready: how often the command runs again. */
   readonly retryMs?: (args: Args) => number | undefined;
-  /** Replaces arguments whose meaning would change while the client is blocked, as `$` in XREAD. It runs before the first attempt. */
+  /** Resolves arguments whose meaning changes over time, such as `$` in XREAD. Runs before the first attempt. */
   readonly resolve?: (args: Args, query: Query, then: (resolved: Args | Failure) => void) => void;
   /** The command to send when this key may be ready. By default, the original command. */
   readonly retry?: (args: Args, ready: Key) => Args;
   /**
-   * Checks, without popping, whether the command would find nothing; `isEmpty` is undefined if the owner did not say.
-   * This keeps a new client from overtaking blocked ones. Without a probe, every new client makes an attempt.
+   * Checks, without popping, whether the command would find nothing; `isEmpty` is undefined if that is unknown. This
+   * keeps a new client from overtaking blocked ones. Without a probe, every new client makes an attempt.
    */
   readonly probe?: (keys: readonly Key[], query: Query, hear: (isEmpty: boolean | undefined) => void) => void;
   /**

@@ -11,18 +11,21 @@ export interface Command {
 /** One wait of a blocked client at the owner. */
 export interface Wait {
   /**
-   * When the client first blocked, as an owner reported through `blocked`; 0 if none has. Preserves the client's place
-   * in the queue.
+   * When the client first blocked, as reported by an owner through `blocked`; 0 if it has not blocked yet. This
+   * preserves the client's place in the queue.
    */
   readonly since: number;
   blocked(since: number): void;
-  /** Gets the command's reply; or nil if the wait has ended, and has taken nothing. */
+  /** Receives the command's reply, or nil if the wait ended without consuming anything. */
   readonly outcome: Ticket;
 }
 
 const INTEGER = 0x3a;
 
-/** The first answer to a blocking command is its outcome, or the time since which it waits. No such command replies with an integer. */
+/**
+ * A ticket for the owner's first response, which is either the final reply or an integer: the time at which the client
+ * blocked. This is unambiguous, because no blocking command replies with an integer.
+ */
 export function firstAnswerOf(wait: Wait): Ticket {
   const { outcome } = wait;
   const ticket: Ticket = {

@@ -30,7 +30,7 @@ export interface Checked {
   readonly isLarge?: true;
 }
 
-/** The command that `args` name (at least one argument, the name first), or the error that Redis gives. */
+/** Looks up and validates the command in `args`, whose first element is its name. Errors match those of Redis. */
 export function checkCommand(args: readonly Buffer[]): Checked | Failure {
   noteSize(args);
   const name = args[0];
@@ -111,8 +111,8 @@ function wordsOfKeys(spec: CommandSpec, args: readonly Buffer[]): readonly Buffe
 /** The arguments that are keys. Missing keys or an invalid key count are left for the command's function to refuse. */
 export function foundBy(search: KeySearch, args: readonly Buffer[]): readonly Buffer[] {
   const { flags, from, isCounted, step } = search;
-  // Redis gives no position for these keys. Only a destination is among the arguments; the other keys come from SORT's
-  // patterns.
+  // Redis' key specs give no position for these keys. Only SORT's STORE destination is an argument; its other keys are
+  // derived from patterns.
   if (from === 0) {
     const destination = flags.includes('update') ? destinationIn(args) : undefined;
     return destination === undefined ? [] : [destination];
@@ -139,7 +139,7 @@ const isLeftEmpty = (args: readonly Buffer[]): boolean =>
 
 const STORE_WORDS = ['store', 'storedist'];
 
-/** GEORADIUS has one destination: that of its last STORE or STOREDIST. 0 unless the last one is `wanted`. */
+/** The index of GEORADIUS' destination key, or 0 if the last STORE or STOREDIST option (which wins) is not `wanted`. */
 function storedAt(wanted: string, from: number, args: readonly Buffer[]): number {
   let found = 0;
   for (let place = from; place < args.length - 1; place += 1) {
@@ -158,8 +158,8 @@ function lastOf({ isCounted, last, step, limit }: KeySearch, start: number, args
 }
 
 /**
- * The slot of the first key. Undefined if there are no keys; CROSSSLOT if they are not all in one partition: only one slave
- * can use them together.
+ * The slot of the first key; undefined if there are no keys. CROSSSLOT if the keys span several partitions, since a
+ * command runs on a single slave.
  */
 export function slotOfKeys(keys: readonly Key[], partitions: number): Slot | undefined | Failure {
   const first = keys[0];

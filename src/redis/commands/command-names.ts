@@ -3,23 +3,23 @@
  *
  *     a client's words ──realOf──► the words with the real name, or none: there is no such command
  *
- * Words are translated once, where they come from a client or a script. Everything behind that, other servers included, knows only
- * real names. So do ACL rules, as in Redis.
+ * A name is translated once, when the command arrives from a client or script. All later stages, including other
+ * servers, see only real names. ACL rules also use real names, as in Redis.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { facts } from './facts.ts';
 import { innermostAt } from './piazza/subcommands.ts';
 import { commandOf } from './registry.ts';
 
-/** The real name of each command that was renamed, with its new one; empty if it is disabled. In lower case, a character for each byte. */
+/** Pairs of real name and new name, in lower-case latin1. An empty new name means that the command is disabled. */
 export type Renames = readonly (readonly [real: string, name: string])[];
 
-/** The maximum size of all renames. They are sent as one argument of a gateway's greeting, which may have 16 KiB. */
+/** The maximum size of all renames. They are sent as one argument of a gateway's handshake, limited to 16 KiB. */
 const WORD_BYTES_MAX = 16_000;
 
 const WORD_START = 'names=';
 
-/** Only ASCII has case, as in Redis. */
+/** Lower-cases ASCII letters only, as Redis does. */
 const lowerCase = (name: Buffer): string =>
   name.toString('latin1').replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase());
 
@@ -27,7 +27,7 @@ const isCommand = (name: string): boolean => facts.has(name) && !name.includes('
 
 export class CommandNames {
   readonly renames: Renames;
-  /** Whether the fast path may go by the names that it finds in a client's bytes. */
+  /** Whether no fast-path command is renamed, so that the fast path may trust the names in a client's input. */
   readonly arePlainOnesReal: boolean;
   /**
    * Maps each name whose meaning has changed to the real command name, or to undefined if it no longer names a command.
@@ -63,7 +63,7 @@ export class CommandNames {
     return this.#longest === 0;
   }
 
-  /** The renames, encoded for a gateway's greeting: one word, or none if nothing is renamed. */
+  /** The renames, encoded for a gateway's handshake: one argument, or none if nothing is renamed. */
   get words(): readonly string[] {
     const pairs = this.renames.map(
       ([real, name]) => `${real}=${Buffer.from(name, 'latin1').toString('hex')}`,
@@ -71,7 +71,7 @@ export class CommandNames {
     return this.areReal ? [] : [`${WORD_START}${pairs.join(',')}`];
   }
 
-  /** The names after `rename-command from to`, or what is wrong with that line, in the words of Redis. */
+  /** The names after applying `rename-command from to`, or Redis' error text if that directive is invalid. */
   after(from: Buffer, to: Buffer): CommandNames | string {
     const real = this.#commandNamed(from);
     if (real === undefined) return 'No such command in rename-command';

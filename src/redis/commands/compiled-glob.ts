@@ -1,11 +1,11 @@
 /**
- * A glob pattern that is prepared for long texts. Its stars split it into parts:
+ * A glob pattern compiled for matching long texts. Its stars split it into parts:
  *
  *     first * middle * middle * last
  *
- * The first and last parts have fixed positions, and each middle part is matched at its first occurrence. So the text
- * is read once. Only a middle part with `?` or a class costs more per character: one step for every 32 of its *places*,
- * each of which matches one character.
+ * A part is a sequence of *places*, each of which matches one character. The first and last parts have fixed positions,
+ * and each middle part is matched at its first occurrence, so the text is read only once. A middle part that contains
+ * `?` or a class is slower: each character of the text costs one step per 32 places.
  */
 import { noteProgress } from '../../common/progress.ts';
 import { afterOne, endOfClass } from './glob-places.ts';
@@ -38,7 +38,7 @@ export class CompiledGlob {
     this.#middle = others;
   }
 
-  /** How many places the middle parts with `?` or a class have. */
+  /** The total length of the middle parts that contain `?` or a class. */
   get wildPlaces(): number {
     return this.#middle.reduce((sum, part) => (isLiteral(part) ? sum : sum + part.length), 0);
   }
@@ -59,7 +59,7 @@ export class CompiledGlob {
   }
 }
 
-/** Several stars in a row are one, so only the first and the last part can be empty. */
+/** Splits a pattern at its stars. Consecutive stars count as one, so only the first and last parts can be empty. */
 function partsOf(pattern: string): readonly Part[] {
   let part: Place[] = [];
   const parts = [part];

@@ -1,4 +1,4 @@
-/** Which databases there are, and which one a client names. */
+/** The number of logical databases, and the parsing of database indexes as in SELECT. */
 import { supports } from '../../common/feature-version.ts';
 import { Failure } from '../../common/reply.ts';
 import type { View } from '../../common/view.ts';
@@ -24,7 +24,7 @@ export function databasesOf(view: View): number {
   return supports(view, 'databases') ? databases : NOT_YET;
 }
 
-/** The database that an argument names. `count`: how many there are; undefined if that is not known. */
+/** Parses a database index. `count` is the number of databases, or undefined if that is not known yet. */
 export function databaseFrom(argument: Buffer, count: number | undefined): number | Failure {
   const index = integerOf(argument);
   if (index === undefined) return notAnInteger;

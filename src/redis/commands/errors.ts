@@ -52,7 +52,7 @@ export const invalidExpire = (name: string): Failure =>
 export const echoing = (text: string): Failure =>
   new Failure(text.replace(/[\r\n]+$/, '').replace(/[\r\n]/g, ' '));
 
-/** The longest name, and the longest list of arguments, that Redis repeats. */
+/** How much of an unknown command's name, and of its arguments, Redis quotes in the error. */
 const SHOWN_BYTES_MAX = 128;
 
 export function unknownCommand(args: readonly Buffer[]): Failure {

@@ -20,7 +20,7 @@ export const emptied = ({ key }: Effect): KeyChange => ({ key, events: EMPTIED }
 
 export const evicted = ({ key }: Effect): KeyChange => ({ key, events: EVICTED });
 
-/** `args` is the command, beginning with its name. */
+/** The keyspace events for a command's effects. `args` is the command, beginning with its name. */
 export function changesOf(
   args: readonly Buffer[],
   effects: readonly Effect[],

@@ -1,15 +1,15 @@
 /**
- * What Redis says about each command, whether Piazza has it or not: how many arguments it takes, where its keys are, who may
- * run it. A line is
+ * Redis' metadata for every command, including those that Piazza lacks: arity, key positions, flags and ACL categories.
+ * Each command is one line:
  *
  *     name arity group since flag… @category… where=access… ~tip…
  *
- * `where` is a key specification of Redis, `from:last:step:limit`. Defaults at its end are left out:
+ * `where` is a Redis key specification, `from:last:step:limit`. Trailing default values are omitted:
  *
  *     1                  the argument at 1
- *     1:-1:2             every second one from 1 to the last
- *     2:#                as many as the argument at 2 says, after it
- *     STREAMS@1:-1:1:2   the first half of those after the word STREAMS, which is sought from 1 on
+ *     1:-1:2             every second argument, from 1 to the last
+ *     2:#                the argument at 2 is the number of keys, which follow it
+ *     STREAMS@1:-1:1:2   the first half of the arguments after the keyword STREAMS, searched for from 1 on
  *     0                  Redis cannot say where, as for the STORE of SORT, which `check.ts` finds
  */
 import { redisFacts } from './redis-facts.ts';
@@ -52,13 +52,13 @@ export interface Facts {
   readonly tips: readonly string[];
 }
 
-/** A shard channel stands where a key would, so that clients find its slot. */
+/** Whether a key specification describes a shard channel, which is listed like a key only for slot routing. */
 export const isNoKey = ({ flags }: KeySearch): boolean => flags.includes('not_key');
 
 /**
- * Commands that Valkey does not have, or only as a Sentinel. A line about a command of Valkey replaces what Valkey says.
+ * Metadata for commands that Valkey lacks, or has only in Sentinel mode. A line here overrides Valkey's line.
  *
- * Each JSON command needs the right to read its keys, because a filter in its path tells what a document holds.
+ * Every JSON command requires read access to its keys, because a filter in its path can reveal a document's contents.
  */
 const ourFacts = `
 ft._aliasaddifnx 3 search 2.0.0 write denyoom module @write @search

@@ -1,4 +1,4 @@
-/** A place of a glob pattern stands for one character: a literal one, `?`, or a class such as `[a-z]`. */
+/** Matches the single-character elements of a glob pattern: a literal, `?`, or a class such as `[a-z]`. */
 import { noteProgress } from '../../common/progress.ts';
 
 /** The position in the pattern after it has matched this character; undefined if it does not match. */
@@ -19,7 +19,7 @@ export function afterOne(pattern: string, at: number, character: string): number
   }
 }
 
-/** The position behind the class whose `[` is at this position. */
+/** The position just after the class whose `[` is at `start`. */
 export function endOfClass(pattern: string, start: number): number {
   let at = pattern[start + 1] === '^' ? start + 2 : start + 1;
   while (at < pattern.length && pattern[at] !== ']') at = memberAt(pattern, at).next;

@@ -1,8 +1,8 @@
 /**
  * The glob patterns of Redis: `*`, `?`, `[abc]`, `[^a-z]`, and `\` before a character that is meant literally.
  *
- * If the text after a star does not match, the star takes one more character. That needs no preparation, but
- * can cost pattern × text. So a match that takes many steps is left to `compiled-glob.ts`.
+ * Matching uses backtracking, which needs no preparation but can take O(pattern × text) time. A match that takes too
+ * many steps falls back to `compiled-glob.ts`.
  */
 import { noteProgress } from '../../common/progress.ts';
 import { CompiledGlob } from './compiled-glob.ts';
@@ -41,7 +41,7 @@ function matchesInFewSteps(pattern: string, text: string): boolean | undefined {
   let index = 0;
   for (let steps = 0; index < text.length; steps += 1) {
     const sign = at < pattern.length ? pattern.charCodeAt(at) : -1;
-    // A class can be as long as the rest of the pattern.
+    // Count extra steps for a class, since scanning it may cover the whole rest of the pattern.
     if (sign === BRACKET) steps += (pattern.length - at) >> 2;
     if (steps > STEPS_MAX) return undefined;
     if (sign === STAR) {

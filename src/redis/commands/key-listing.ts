@@ -21,7 +21,7 @@ import {
   TOGETHER,
 } from './scatter-gather.ts';
 
-/** What a server says about its cluster. */
+/** The facts about the cluster that key listing depends on. */
 export interface Listed {
   readonly partitions: number;
   /** Whether older servers, which support only strings, may hold the data. */
@@ -56,20 +56,20 @@ export function scatterGatherOf(
 export const tooManyKeys = new Failure(`ERR too many keys for one reply of 512 MiB ${OR_LESS}: use SCAN`);
 
 /**
- * The number of pages that one SCAN may always request, if partitions or pages hold few keys. With a higher COUNT, it
- * may request one per key and one per partition.
+ * The minimum budget of page requests for one SCAN call, which matters if partitions or pages hold few keys. If COUNT
+ * is higher, the budget is COUNT plus the number of partitions.
  */
 const QUESTIONS_MIN = 64;
 
 /** The maximum number of keys that an owner returns in one page. */
 const PAGE_COUNT_MAX = 10_000;
 
-/** The upper bound of the cursors that are issued. In a cursor that was never issued, only the slot counts. */
+/** The upper bound of issued cursors. If a client sends a cursor that was never issued, only its slot part is used. */
 const CURSORS = 2n ** 52n;
 
 /**
- * Returns `[cursor, keys]`. It looks at `count` keys, and returns those of them that match, as in Redis. It ends early where a
- * longer answer might be refused.
+ * SCAN: returns `[cursor, keys]`. As in Redis, it examines `count` keys and returns the matching ones. It stops early
+ * if the reply approaches the size limit.
  */
 function* scan({ cursor: first, count, match, type }: ScanOptions, deps: ScatterGatherDeps): ScatterGather {
   const found: Buffer[] = [];

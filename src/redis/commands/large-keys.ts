@@ -1,9 +1,11 @@
 /**
  * The keys that were last written or read with a large value.
  *
- * Reads that wait behind a write of their connection are all evaluated in one step, before any reply has left. On a gateway's link
- * these may be the large reads of many clients. So a read of such a key is held back until it can be answered at once. Then the link
- * takes the next one only when the reply has been read. It is a hint: a key that is not known here is learned from its first reply.
+ * Reads queued behind a write on the same connection are all evaluated at once, before any reply is sent. A gateway's
+ * connection carries many clients, so many large replies could pile up in memory. So a read of a large key is held back
+ * until it can be answered immediately, and the next read is accepted only after that reply has been consumed.
+ *
+ * This set is only a hint: an unknown large key is added when it is first read.
  */
 import type { Key } from '../../common/ids.ts';
 import { LARGE_COMMAND_BYTES } from '../protocol/admission.ts';

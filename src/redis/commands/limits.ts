@@ -5,7 +5,7 @@ import { scaledToAmpleMemory } from '../../common/memory-limit.ts';
 /** The longest key in bytes. */
 export const KEY_BYTES_MAX = 64 * 1024;
 
-/** The longest key that fits into a key of the store as it is. Longer ones are written from feature version 4 of the cluster on. */
+/** The longest key that the store can hold verbatim. Longer keys require cluster feature version 4. */
 export const SHORT_KEY_BYTES_MAX = 1024;
 
 export const isLongKey = (key: Key): boolean =>
@@ -35,8 +35,8 @@ export const STRING_BYTES_MAX = 512 * 1024 * 1024;
 export const wholeBytesMax = (): number => scaledToAmpleMemory(STRING_BYTES_MAX);
 
 /**
- * The log space that a value of `wholeBytesMax` may take with its pages. It fits into a frame together with the longest
- * cached reply.
+ * The log space that a value of `wholeBytesMax` may take, including page overhead. A replication frame has room for
+ * this much plus the longest cached reply.
  */
 export const wholeWrittenBytesMax = (): number => 1.25 * wholeBytesMax();
 
@@ -50,8 +50,8 @@ export const RECORD_BYTES_MAX = 4_096;
 export const ELEMENTS_MAX = 131_072;
 
 /**
- * The most that one command, transaction or script can write: 256 MiB, and some room for keys. Every replica holds it in memory, and
- * gets it in one piece.
+ * The write limit of one command, transaction or script: 256 MiB, plus room for keys. Every replica receives the write
+ * as one message, and holds it in memory.
  */
 export const WRITTEN_BYTES_MAX = 257 << 20;
 
@@ -64,7 +64,7 @@ export const EARLIER_WRITTEN_BYTES_MAX = 72 << 20;
 /** The maximum size of the RESTORE payload for a value of this size, which adds lengths and a checksum. */
 export const payloadBytesOf = (bytes: number): number => bytes + (bytes >> 6) + 64;
 
-/** The longest argument: whatever DUMP gives. */
+/** The longest argument: the RESTORE payload of the largest value. */
 export const PAYLOAD_BYTES_MAX = payloadBytesOf(STRING_BYTES_MAX);
 
 /** The overhead that each argument counts towards `COSTLY_BYTES_MAX`, in addition to its length. */
@@ -84,5 +84,5 @@ export const COSTLY_BYTES_MAX: ReadonlyMap<string, number> = new Map([
     .map((name) => [name, 1 << 20] as const),
 ]);
 
-/** The largest number of connections of one server, as in Redis. Where fewer files may be open, it is lower. */
+/** The maximum number of connections per server, as in Redis. A low open-file limit reduces it. */
 export const CLIENTS_MAX = 10_000;

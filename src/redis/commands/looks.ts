@@ -17,8 +17,8 @@ const REPLACING = /^(?:rename_to|copy_to|restore)$/;
 const LEAVING = /^(?:rename|move)_from$/;
 
 /**
- * `writeSet` is the command's own, not yet merged into its parent. Scripts and transactions get their events from their
- * commands.
+ * `changes`, plus the `keymiss`, `new` and read events. `writeSet` must be the command's own, not yet merged into its
+ * parent. Nothing is added for a script or transaction, whose inner commands add their own events.
  */
 export function withLooks(
   writeSet: WriteSet,

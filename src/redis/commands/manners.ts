@@ -1,11 +1,14 @@
-/** Which commands count as hits and misses, and which as uses of their keys (`keyspace/lookups.ts`). Both as in Valkey. */
+/**
+ * A command's `Manner` (`keyspace/lookups.ts`): whether its lookups count as keyspace hits and misses, and whether they
+ * count as accesses for LRU and LFU. Both rules follow Valkey.
+ */
 import { type Manner, UNNOTICED } from '../keyspace/lookups.ts';
 import { isWord } from './parse/word.ts';
 import { commandOf, commands, type CommandSpec } from './registry.ts';
 
 const namesIn = (text: string): ReadonlySet<string> => new Set(text.split(' '));
 
-/** Commands that inspect a key without counting as a use of it. */
+/** Commands that inspect a key without counting as an access. */
 const GLANCING = namesIn('exists type ttl pttl expiretime pexpiretime object');
 
 /** Writes that also count as reads of all keys that they look up. For `READING_FIRST`, only the first key counts. */

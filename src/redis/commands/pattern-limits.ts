@@ -1,5 +1,5 @@
 /**
- * Refuses the glob patterns with which one match could take longer than a tick may (protocol, B1).
+ * Refuses glob patterns for which a single match could block the event loop for too long (protocol, B1).
  *
  * Patterns for the names of commands and settings need no limit, because those names are short.
  */
@@ -15,7 +15,7 @@ import { isWord } from './parse/word.ts';
  */
 export const WILD_PLACES_MAX = 512;
 
-/** A compiled pattern takes up to a hundred times its size. */
+/** The maximum length of a pattern. Compiling it can take a hundred times as much memory. */
 const PATTERN_BYTES_MAX = 1 << 20;
 
 type Finder = (args: readonly Buffer[]) => readonly Buffer[];

@@ -1,9 +1,9 @@
 /**
- * RANDOMKEY: one of a sample of neighbouring keys, in a random partition that has any.
+ * RANDOMKEY: picks a random non-empty partition, samples a run of adjacent keys from it, and returns one of them.
  *
- * The store cannot seek to its n-th key without passing all earlier ones. So each sample begins where the partition's
- * last one ended, and wraps around. Over time all keys of a partition are sampled equally often, even if they are all
- * in one slot.
+ * The store cannot seek to its n-th key without scanning all earlier keys. So each sample starts where the partition's
+ * previous sample ended, wrapping around at the end. Over time all keys of a partition are sampled equally often, even
+ * if they are all in one slot.
  */
 import { key, type Slot, SLOTS } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
@@ -64,7 +64,7 @@ function* sampleOf(start: ScanPosition, sampling: Sampling): Asking<readonly Buf
     place = next ?? start;
     const isOver = next === undefined ? hasGoneRound || sample.size >= SAMPLE_KEYS : sample.size > 0;
     if (isOver) break;
-    // Keys may have expired, or be hidden from this client.
+    // Ask for more keys next time: those seen so far may all be expired, or hidden from this client.
     count = next === undefined ? SAMPLE_KEYS : Math.min(4 * count, PAGE_KEYS);
     hasGoneRound ||= next === undefined;
   }

@@ -1,8 +1,8 @@
 /**
  * The commands of Redis and Valkey that Piazza does not have, each with what to do instead.
  *
- * They are unknown commands to clients: the error begins with the words of Redis, on which programs fall back to older commands,
- * and COMMAND does not list them.
+ * To clients they look like unknown commands. COMMAND does not list them, and the error starts with Redis' wording,
+ * which client libraries match to fall back to older commands.
  */
 import { facts } from './facts.ts';
 

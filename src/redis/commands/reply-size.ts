@@ -1,4 +1,4 @@
-/** How large a reply may be. It is in memory as a whole, at the slave and at the gateway. */
+/** The size limit for replies, which both the slave and the gateway must hold entirely in memory. */
 import { fault } from '../../common/fault.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -13,8 +13,8 @@ const TOO_LARGE = new Refusal(replyTooLarge);
 export const sendable = (reply: Reply): Reply => (weightOf(reply) > REPLY_BYTES_MAX ? replyTooLarge : reply);
 
 /**
- * A reply for each item.
- * @throws Refusal as soon as they are too large together, so that the rest is never read.
+ * Builds a reply for each item.
+ * @throws Refusal as soon as the replies exceed the limit, so that the remaining items are never read.
  */
 export function repliesTo<Item>(items: readonly Item[], replyTo: (item: Item) => Reply): readonly Reply[] {
   let bytes = 0;

@@ -1,11 +1,10 @@
 /**
- * A row for each command of Piazza: its name, its function, and what Redis does not say about it.
+ * A row of the command table: a command's name, its handler, and its Piazza-specific properties.
  *
  *     read('strlen', strlen, 'Get the length of the value stored in a key')
  *
- * How many arguments it takes, where its keys are and who may run it comes from `facts.ts`. Commands on connections, the
- * cluster and the server have no function here, because theirs depend on the program that answers. The list of all rows is
- * in `table.ts`.
+ * Arity, key positions and ACL categories come from `facts.ts`. Connection, cluster and server commands have no handler
+ * in their row, because they depend on the kind of server that answers. `table.ts` lists all rows.
  */
 import type { Key } from '../../common/ids.ts';
 import type { Write } from '../keyspace/write-set.ts';
@@ -23,7 +22,7 @@ export type CommandKind =
 interface Remarks {
   /** How the command differs from Redis, or what else users should know. It appears in `docs/commands.md`. */
   readonly remark?: string;
-  /** The summaries of a container's subcommands, without HELP, which each has. The container runs them. */
+  /** The summary of each subcommand; HELP is added automatically. The parent command's handler runs them. */
   readonly subcommands?: Readonly<Record<string, string>>;
 }
 
@@ -49,15 +48,13 @@ export type EventNamer = (args: readonly Buffer[], key: Key) => string | readonl
 
 interface Writing extends Reading {
   /**
-   * The reply may be the only copy of data that the command removed, so it is cached until it has arrived (protocol
-   * E10).
+   * The reply may be the only copy of data that the command removed, so it is cached until the gateway has received it
+   * (protocol E10).
    */
   readonly takes?: boolean;
   /** The command may need more disk space, although Redis does not flag it as `denyoom`. */
   readonly grows?: boolean;
-  /**
-   * The event in keyspace notifications when a value changes. By default, `set`. If a collection is empty then, `del` follows.
-   */
+  /** The keyspace event for a changed value; `set` by default. If the change empties a collection, `del` follows. */
   readonly event?: EventName;
   /** The event when the command deletes a key outright. By default, `del`. */
   readonly deletion?: string;

@@ -1,6 +1,6 @@
 /**
- * The cursors of SCAN. Clients expect a 64-bit number, which is too small for a position between two keys. So a
- * position within a slot gets a number, under which it is remembered:
+ * SCAN cursors. Clients expect a 64-bit number, which is too small to encode a key. So the server remembers each
+ * position within a slot under a serial number, and the cursor encodes that number:
  *
  *     slot 77, from its start         77
  *     slot 77, after key `k`          77 + 16384 × that number
@@ -8,9 +8,8 @@
  * The slot's owner remembers the positions, in its `ScanBook`. So a scan may continue at another gateway, or in a
  * script.
  *
- * If a position has been forgotten, or comes from a process that has ended, SCAN goes on from the start of the slot.
- * Some keys are then returned twice, which is allowed, but none is left out. Clients that store cursors in doubles lose
- * nothing.
+ * If a position was evicted, or its process has ended, SCAN restarts at the beginning of the slot. Some keys are then
+ * returned twice, which is allowed, but none is missed. Cursors are small enough for a double to hold exactly.
  */
 import { type Key, type Slot, SLOTS } from '../../common/ids.ts';
 
@@ -20,10 +19,10 @@ export interface ScanPosition {
   readonly after: Key | undefined;
 }
 
-/** The largest number of positions of one kind that are remembered. Beyond it the oldest is forgotten. */
+/** The maximum number of positions in each `Places` map. Beyond it, the oldest is evicted. */
 const PLACES_MAX = 10_000;
 
-/** The maximum total size of the keys in the remembered positions of one kind. */
+/** The maximum total size of the keys in each `Places` map. */
 const BYTES_MAX = 8 << 20;
 
 export const BEGIN_OR_END = 0;
@@ -78,7 +77,7 @@ export class ScanBook {
     return open;
   }
 
-  /** The cursor for this place. */
+  /** Remembers a position, and returns its cursor. */
   note(place: ScanPosition): number {
     if (place.after === undefined) return place.slot;
     this.#serial += 1;

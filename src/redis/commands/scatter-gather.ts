@@ -1,14 +1,14 @@
 /**
- * Scatter-gather commands: those that need several questions for a single reply. These are SCAN, KEYS and RANDOMKEY
- * (`key-listing.ts`), and FLUSHALL (`../types/generic/flush-command.ts`). This file has their questions.
+ * Scatter-gather commands need several subrequests ("questions") to partitions for one reply. They are SCAN, KEYS and
+ * RANDOMKEY (`key-listing.ts`), and FLUSHALL (`../types/generic/flush-command.ts`). This file defines the subrequests.
  *
  *     SCAN 0 ─► keys of partition 0? ─► of partition 1? ─► … ─► [cursor, keys]
  *
- * A scatter-gather command is a generator. It yields questions, receives the replies in the same order, and returns the client's
- * reply. At the gateway, the slaves answer the questions; a slave answers them itself, for the partitions that it owns.
- * The scatter-gather command does not know who answers, or how long it takes, and it may be abandoned at any point.
+ * Such a command is a generator: it yields subrequests, receives their replies in the same order, and returns the
+ * client's reply. A gateway sends the subrequests to slaves; a slave answers them itself, for the partitions that it
+ * owns. The generator knows nothing of transport or timing, and may be abandoned at any point.
  *
- * A command that speaks for the whole ring fails as soon as one partition cannot answer (protocol W6).
+ * A command that covers the whole cluster fails as soon as one partition cannot answer (protocol W6).
  */
 import { addAll, addTo } from '../../common/util/add-to.ts';
 import { type Key, key, type Partition } from '../../common/ids.ts';
@@ -189,8 +189,8 @@ export interface FlushQuestion {
   readonly partition: Partition;
   readonly database: number | undefined;
   /**
-   * The `Page.swaps` checksum of the pages deleted so far, or `NO_SWAPS`. If it has changed since, the reply is
-   * `WAS_SWAPPED`.
+   * The database map's checksum (`Page.swaps`) when the keys deleted so far were listed, or `NO_SWAPS`. If a SWAPDB has
+   * changed the map since, the reply is `WAS_SWAPPED`.
    */
   readonly swaps?: number | undefined;
 }
@@ -198,11 +198,11 @@ export interface FlushQuestion {
 export const NO_SWAPS = -1;
 export const WAS_SWAPPED = 2;
 
-/** A page: the key after which the next one begins, the number of keys that were looked at, and those that match. */
+/** A page of keys: the key after which to continue, the number of keys examined, and the matching keys. */
 export interface Page {
   /** Undefined after the partition's last page. */
   readonly next: Key | undefined;
-  /** In place of `next`, for a question with a cursor. */
+  /** The next cursor. Set instead of `next` in the reply to a `CursorQuestion`. */
   readonly cursor: number | undefined;
   readonly seen: number;
   readonly keys: readonly Buffer[];

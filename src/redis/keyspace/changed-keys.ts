@@ -13,7 +13,7 @@ import type { Changed, Committed, Effect } from './entry.ts';
 import { SPREAD } from './refusal.ts';
 import type { Underlying } from './underlying.ts';
 
-/** Sorts after every place (`Committed.placeOf`), because places have one character for each byte. */
+/** A string that sorts after every store position (`Committed.placeOf`), since positions are latin1. */
 const BEHIND_ALL = '\u0100';
 
 export const placeOfKey = (committed: Committed, key: Key): string =>

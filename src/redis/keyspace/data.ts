@@ -19,8 +19,8 @@ import type { Time } from './time.ts';
 /** The view of the data that a read command gets. */
 export interface Data extends Time {
   /**
-   * Anything that expires at or before this time counts as gone. Equal to `now`, except for commands that a move from
-   * Redis replays.
+   * Anything that expires at or before this time counts as gone. Equal to `now`, except for commands replayed during a
+   * live migration from Redis.
    */
   readonly expiredUpTo: Stamp;
   /** The source of randomness for commands such as SRANDMEMBER. */
@@ -67,7 +67,7 @@ export interface Data extends Time {
   timer(): () => boolean;
   /** Whether a script has called the command. */
   readonly isInScript: boolean;
-  /** Runs a script that `args` call. */
+  /** Runs the script command (EVAL, FCALL and the like) in `args`. */
   script(args: readonly Buffer[]): Reply;
   /** Runs a search command (`FT.*`). */
   search(args: readonly Buffer[]): Reply;

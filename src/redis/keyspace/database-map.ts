@@ -2,12 +2,13 @@
  * Maps the database that a client selects to the database in which its keys are stored. SWAPDB and FLUSHDB change a
  * partition's map.
  *
- * A swap moves no key. It writes this one hidden record, which is logged, copied and checked like any other.
+ * SWAPDB moves no keys. It only rewrites the map, a hidden record that is logged and replicated like any other:
  *
  *     u16 stored database, for each selected one below n │ u16 selected database, for each stored one below n
  *
- * A large FLUSHDB swaps its database with an empty one of the highest numbers, which no client can select. It marks the old one
- * as *discarded*, by the highest bit in the second half. The sweep deletes its keys, and then the mark (`slave/discarded.ts`).
+ * FLUSHDB of a large database swaps it with an empty spare database, whose number is too high for clients to select.
+ * The old database is flagged as *discarded*, by the top bit of its entry in the record's second half. A background
+ * sweep deletes its keys, and then clears the flag (`slave/discarded.ts`).
  *
  * Commands, replies and events have the selected numbers. Effects, the log and the tables have the stored ones.
  */

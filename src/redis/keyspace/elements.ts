@@ -8,7 +8,7 @@ import type { Held } from './held.ts';
 import { WRONG_TYPE } from './refusal.ts';
 import type { TypeDescriptor } from '../types/descriptor.ts';
 
-/** A text with one character for each byte. */
+/** An element as a latin1 string, with one character per byte. */
 export const nameOf = (element: Buffer): string => element.toString('latin1');
 
 export interface Elements {

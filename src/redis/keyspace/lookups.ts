@@ -1,5 +1,5 @@
 /**
- * Tracks the key look-ups of one request: hits and misses for INFO, and uses for eviction and OBJECT.
+ * Tracks one request's key lookups: hits and misses for INFO, and accesses ("uses") for LRU, LFU and OBJECT.
  *
  * A write set reports each look-up, and each string that is put. `commands/manners.ts` says how these count for each
  * command. Uses are stored elsewhere, behind the `Uses` interface.
@@ -37,7 +37,7 @@ export interface Manner {
 /** Counts nothing. Used for a transaction or a script itself, and for internal commands. */
 export const UNNOTICED: Manner = { counted: 0, touches: 'never', creates: false, repeats: false };
 
-/** What clients want to be told about a request, besides its changes (`commands/looks.ts`). */
+/** Which notifications a request must produce besides its key changes (`commands/looks.ts`). */
 export interface Interest {
   readonly mark: Mark | undefined;
   /** Whether the request's client uses client-side caching. */
@@ -48,7 +48,7 @@ export interface Interest {
 }
 
 interface LookupsDeps {
-  /** Undefined if no client wants to be told anything. */
+  /** Undefined if no such notifications are needed. */
   readonly interest?: Interest | undefined;
   /** Undefined where the uses of keys are not tracked. */
   readonly uses: Uses | undefined;
@@ -62,9 +62,9 @@ interface LookupsDeps {
 export class Lookups {
   hits = 0;
   misses = 0;
-  /** The request has found nothing, and its client waits. */
+  /** Whether the request found no data, and its client is now blocked. */
   isBlocked = false;
-  /** A read with BLOCK has found nothing. Its client goes on to wait, unless the request is a transaction or a script. */
+  /** Whether a read with BLOCK found no data. Its client will then block, unless it is in a transaction or script. */
   wouldBlock = false;
   #missed: Key[] | undefined;
   readonly #deps: LookupsDeps;
@@ -78,7 +78,7 @@ export class Lookups {
     this.#deps = deps;
   }
 
-  /** Whether frequencies are kept. Otherwise idle times are. */
+  /** Whether the eviction policy tracks access frequencies (LFU) rather than idle times. */
   get isLfu(): boolean {
     return this.#deps.isLfu;
   }
@@ -128,7 +128,7 @@ export class Lookups {
     uses?.restore(key, now, isLfu ? 0 : idleSeconds * 1_000, isLfu ? frequency : FIRST_FREQUENCY);
   }
 
-  /** A key's idle time. It is never overestimated, since scripts delete keys by it. */
+  /** A key's idle time. It must never be overestimated, since users' cleanup scripts delete keys based on it. */
   idleSecondsOf(key: Key): number {
     const { uses, now, areFollowersRead } = this.#deps;
     return uses === undefined || areFollowersRead ? 0 : Math.floor(uses.idleMsOf(key, now) / 1_000);

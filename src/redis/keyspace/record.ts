@@ -1,14 +1,14 @@
 /**
- * The record of a collection. Larger collections are kept on pages (`pages/large.ts`).
+ * The encoding of a small collection as a single record. Larger collections are kept on pages (`pages/large.ts`).
  *
  *     u8 type │ u8 form │ element …          element = [f64 score or time] │ one or two texts
  *
  * Each type says what its elements are (`types/descriptor.ts`). A text is its length as a varint (seven bits a byte,
  * the lowest first), then its bytes. Numbers are big-endian.
  *
- * Bit 1 of the form: the collection has outgrown what Redis calls a listpack or an intset, and never goes back. Bit 2:
- * it is a hash whose fields have expiry times (0: never). Bit 3: it is a set that has outgrown both an intset and a
- * listpack (`types/set/encoding.ts`). The other bits are 0, unless the record is from a later version of Piazza.
+ * `form` holds flags. Bit 1: the collection has permanently outgrown Redis' listpack or intset encoding. Bit 2: it is a
+ * hash whose fields have expiry times (0 means never). Bit 3: it is a set that has outgrown both the intset and the
+ * listpack encoding (`types/set/encoding.ts`). The other bits are reserved for later versions.
  */
 import { noteProgress } from '../../common/progress.ts';
 import { putBytes, roomFor } from '../../common/util/short-copy.ts';
@@ -22,7 +22,7 @@ export interface Layout {
   readonly width: number;
 }
 
-/** What holds for all records of a type. */
+/** The record format of one collection type. */
 export interface RecordForm {
   /** The first byte of the type's records. It is stored on disk, so it must never change. */
   readonly code: number;
@@ -145,7 +145,7 @@ export function decodeContents({ fixedBytes, width }: Layout, bytes: Buffer): Co
   return texts.length % width === 0 ? { texts, scores } : undefined;
 }
 
-/** Calls back with the place of each field's time, in the record of a hash that has times. */
+/** Calls `visit` with the byte offset of each field's expiry time. The record must be a hash with such times. */
 export function forEachTime(record: Buffer, visit: (at: number) => void): void {
   const place = { at: HEAD_BYTES };
   while (place.at + SCORE_BYTES < record.length) {

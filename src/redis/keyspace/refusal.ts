@@ -1,5 +1,5 @@
 /**
- * Why a write set refuses a command that is under way.
+ * The exceptions that abort a running command with an error reply.
  *
  * As in Redis, a command finds out only midway that a key holds the wrong type. A refusal is thrown rather than
  * returned, so that no command can forget to check for it. The code that runs commands (`../commands/run.ts`) catches

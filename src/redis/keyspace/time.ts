@@ -7,8 +7,8 @@ export interface Time {
   /** The clock of the partition, by which entries expire. */
   readonly now: Stamp;
   /**
-   * How far the partition's clock is ahead of the wall clock, by which clients give instants. The partition's clock
-   * never goes back, so after a wall clock was wrong once, it can stay ahead for a long time.
+   * How far the partition's clock is ahead of the wall clock, which clients use for absolute times. The partition's
+   * clock never goes back, so one wrong wall clock reading can leave it ahead for a long time.
    */
   readonly aheadMs: number;
 }
@@ -18,9 +18,7 @@ export const NEVER = 0;
 /** A time at which nothing has expired yet. */
 export const NO_TIME = stamp(0);
 
-/**
- * A smaller lead over the wall clock is treated as 0, so that clients read back exactly the instants that they wrote.
- */
+/** An `aheadMs` below this is treated as 0, so that clients read back exactly the expiry times that they set. */
 const AHEAD_MS_MIN = 100;
 
 export function timeOf(now: Stamp, wall: Stamp): Time {
@@ -33,6 +31,6 @@ export const isPast = (expiresAt: number, now: Stamp): boolean => expiresAt !== 
 
 export const TIME_BYTES = 8;
 
-/** When this field expires, in the record of a hash with times. */
+/** The expiry time of the field at index `place`, in the record of a hash with expiring fields. */
 export const timeInRecord = (record: Packed, place: number): number =>
   record.bytes.readDoubleBE(record.startOf(place));

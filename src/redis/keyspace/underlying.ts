@@ -19,9 +19,7 @@ export interface Underlying extends Time, Conditions {
   stray?(): void;
   /** Starts the time limit for a command that visits many keys. The returned function says whether the time is up. */
   timer?(): () => boolean;
-  /**
-   * The keys that were dumped for MIGRATE. The owner tracks them only from the first MIGRATE on, which passes `begins`.
-   */
+  /** The keys that were dumped for MIGRATE. Undefined until a call with `begins` has turned this tracking on. */
   dumpedKeys?(begins: boolean): DumpedKeys | undefined;
   /**
    * Adds this layer's changes to `changed`, except for keys that a higher layer has changed again, and returns the

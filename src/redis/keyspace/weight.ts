@@ -1,6 +1,6 @@
 /**
- * The *weight* of a record is what it counts for `maxmemory` and MEMORY USAGE: about the memory that its data would
- * take in Valkey, so that a limit copied from Valkey holds as much data.
+ * The *weight* of a record is its size as counted by `maxmemory` and MEMORY USAGE. It approximates the memory that the
+ * data would take in Valkey, so that the same limit holds the same amount of data.
  *
  * The weight is computed from the bytes of one record alone, and is not stored. A page does not say which type it
  * belongs to. So it counts as a listpack of its texts, and the key of a large collection adds the remaining overhead of
@@ -28,12 +28,12 @@ const SET = 3;
 const ZSET = 4;
 const STREAM = 5;
 
-/** What an element takes in a hash table or a skip list, beyond its bytes in a listpack. */
+/** The extra bytes per element in a hash table or skip list, compared with a listpack. */
 const TABLE_BYTES: Readonly<Record<number, number>> = { [HASH]: 18, [SET]: 15, [ZSET]: 64 };
 
 /**
- * Like `TABLE_BYTES`, for an element on pages. It is less because the pages already count a checksum, and a sorted
- * set's members twice.
+ * Like `TABLE_BYTES`, for a paged collection. The values are lower because the pages' own weight already includes a
+ * checksum per element, and includes a sorted set's members twice.
  */
 const PAGED_TABLE_BYTES: Readonly<Record<number, number>> = { [HASH]: 14, [SET]: 11, [ZSET]: 28 };
 
@@ -44,8 +44,8 @@ const SET_LISTPACK_MAX = 128;
 const LISTPACK_SCORE_BYTES = 5;
 
 /**
- * The first byte and the length of a stream entry's key (`types/stream/layout.ts`), and the listpack bytes of its id,
- * flags and count.
+ * `row` and `keyBytes` identify a stream entry's key by its first byte and length (`types/stream/layout.ts`). `bytes`
+ * is the listpack overhead of an entry's id, flags and field count.
  */
 const ENTRY = { row: 5, keyBytes: 17, bytes: 10 };
 
@@ -132,8 +132,8 @@ const NUMBER_BYTES = [2, 2, 2, 3, 3, 4, 5, 5, 6, 6, 6, 10, 10, 10, 10, 10, 10, 1
 const DIGITS_MAX = NUMBER_BYTES.length - 1;
 
 /**
- * An intset is large enough for pages only if its numbers have this many digits. On a page each follows a checksum
- * (`pages/names.ts`).
+ * Used to recognize intset members on pages, where each follows a checksum (`pages/names.ts`). An intset gets large
+ * enough to be paged only if its numbers have at least this many digits.
  */
 const LONG_DIGITS = 8;
 const CHECKSUM_BYTES = 4;

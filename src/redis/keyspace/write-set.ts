@@ -1,5 +1,5 @@
 /**
- * The write set of a command: what it reads and changes.
+ * A command's write set: its view of the data, and its uncommitted changes. Reads fall through these layers:
  *
  *     a command's write set ─► that of its transaction or script ─► uncommitted writes ─► committed ones ─► the store
  *
@@ -9,8 +9,8 @@
  * instants.
  *
  *     writeSet.get(name)          a string                              writeSet.set(name, value, expiresAt)
- *     writeSet.open(name, Hash)   a hash, or an empty one               is changed itself, and written when the command ends
- *     writeSet.entry(name)        whatever is there, to look at it      writeSet.put(name, entry), writeSet.delete(name)
+ *     writeSet.open(name, Hash)   a hash, or an empty one               changed in place, saved when the command ends
+ *     writeSet.entry(name)        the raw entry, of any type            writeSet.put(name, entry), writeSet.delete(name)
  *
  * Each command of a transaction or a script gets a nested write set, called a *part*. Parts borrow their parent's open
  * collections (`opened.ts`), and change them in place.
@@ -19,7 +19,7 @@
  *
  * Invariants
  *   1. A command that fails has changed nothing: it checks first.
- *   2. No effect puts a value that has already expired. It deletes the key instead, or there is no effect (but see `isFromSource`).
+ *   2. No effect puts an already expired value. The key is deleted instead, if it exists (but see `isFromSource`).
  *   3. No effect puts an empty collection, unless its type has `keepsEmpty`.
  */
 import { type DatabaseMap, FLUSH_KEY, UNSWAPPED } from './database-map.ts';
@@ -99,8 +99,8 @@ export class WriteSet implements Data, ReadView {
   /** Shared with nested write sets. */
   lookups: Lookups | undefined = undefined;
   /**
-   * Whether the commands come from the source Redis of a move, which then decides when keys and fields expire (protocol
-   * T2).
+   * Whether the commands are replayed from a source Redis during a live migration. The source then decides when keys
+   * and fields expire (protocol T2).
    */
   isFromSource: boolean;
   /**
@@ -212,9 +212,7 @@ export class WriteSet implements Data, ReadView {
     return this.#effects === undefined ? NOTHING : this.#effects.list();
   }
 
-  /**
-   * The keys that were found expired. A client that is told that they are gone must not see them again (protocol, W4).
-   */
+  /** The keys that were found expired. Once reported as gone, they must never reappear (protocol, W4). */
   get expired(): readonly Key[] {
     return this.#expired === undefined ? NOTHING : this.#expired.list();
   }
@@ -262,8 +260,8 @@ export class WriteSet implements Data, ReadView {
   }
 
   /**
-   * Borrows an open collection from the parent write set. Returns undefined if writing it could be refused, because
-   * that refusal must reach this command.
+   * Borrows an open collection from the parent write set. Returns undefined if saving the collection might fail,
+   * because the error must be reported by this command, not later by the parent.
    */
   #borrow(key: Key, kind: Kind<Elements>): Open | undefined {
     const lender = this.#lender;
@@ -277,8 +275,8 @@ export class WriteSet implements Data, ReadView {
   }
 
   /**
-   * Whether this command has changed a collection borrowed from its transaction or script. Such a change cannot be
-   * undone by itself.
+   * Whether this command has changed a collection borrowed from its transaction or script. Such a change can be undone
+   * only by undoing the whole transaction or script.
    */
   get hasChangedBorrowed(): boolean {
     return (this.#borrowed?.list() ?? NOTHING).some(({ open, changes }) => open.held.changes > changes);
@@ -433,8 +431,8 @@ export class WriteSet implements Data, ReadView {
   }
 
   /**
-   * Sets a key's keyspace events, for when they depend on the data. The events in the command table then apply to none
-   * of the command's keys.
+   * Records a key's keyspace events explicitly, for commands whose events depend on the data. This disables the command
+   * table's default events for all of the command's keys.
    */
   tell(name: Key, events: readonly string[]): void {
     (this.#changes ??= []).push({ key: keyIn(this.database, name), events });

@@ -1,8 +1,9 @@
 /**
- * The keys that an owner has dumped for MIGRATE, each with a version that ends when the key is restored (protocol, W17). So MIGRATE
- * notices a key that has come back with the same value. Otherwise two servers that send each other the same key would both delete it.
+ * The keys that a partition owner has dumped for MIGRATE. Each has a version, which a RESTORE of the key invalidates
+ * (protocol, W17). This lets MIGRATE detect a key that was migrated back with the same value. Otherwise two servers
+ * that send each other the same key would both delete it.
  *
- * Invariant: a version is given once. A key that is not here has none, so forgetting a key only keeps MIGRATE from deleting it.
+ * Invariant: versions are never reused. Forgetting a key is safe: without a version, MIGRATE does not delete it.
  */
 import type { Key } from '../../common/ids.ts';
 import { scaledToMemory } from '../../common/memory-limit.ts';

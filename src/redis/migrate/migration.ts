@@ -1,15 +1,16 @@
 /**
- * One MIGRATE, at the server of its client. It yields what it asks of the keys' owner and of the target, and gets their replies.
+ * Runs one MIGRATE on the client's server. It is a generator that yields requests (`Question`) to the keys' owner or to
+ * the target server, and is resumed with their replies.
  *
  *     dump at the owner ─► RESTORE at the target ─► delete at the owner what is unchanged
- *        ▲                        │ a format that it lacks           │ written meanwhile
+ *        ▲                        │ format not supported             │ written meanwhile
  *        └────────────────────────┴──────────────────────────────────┘
  *
- * Invariant: a key is deleted only while it has the value and the expiry time that the target has confirmed, and was not
- * restored since it was dumped. So wherever a migration is cut off, each key is here, there, or in both places.
+ * Invariant: a key is deleted only if it still has the value and expiry time that the target confirmed, and has not
+ * been restored since its dump. So an interrupted migration leaves each key in the source, the target, or both.
  *
- * Resending a key overwrites what the target's clients have written to it. So a key is resent only if it was certainly
- * written here.
+ * Resending a key overwrites any writes to it at the target. So a key is resent only if it was definitely modified in
+ * the source.
  */
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, isList, OK, type Reply, Simple } from '../../common/reply.ts';
@@ -22,7 +23,7 @@ import { deleteStepOf, dumpStepOf, FATES } from './steps.ts';
 
 export type Words = readonly (Buffer | string)[];
 
-/** The replies that have come, in order. `failure`: why the others have not. */
+/** The replies received, in order. If some are missing, `failure` says why. */
 export interface Heard {
   readonly replies: readonly Reply[];
   readonly failure?: Failure | undefined;
@@ -30,12 +31,12 @@ export interface Heard {
 
 export type Question =
   | { readonly to: 'owner'; readonly args: readonly Buffer[] }
-  /** `opening`: the first commands of a migration, which can be sent twice. */
+  /** `opening` marks the handshake with the target (AUTH, SELECT, HELLO), which is safe to retry. */
   | { readonly to: 'target' | 'opening'; readonly commands: readonly Words[] };
 
 type Asking<Result> = Generator<Question, Result, Heard>;
 
-/** Where the keys are. */
+/** The database and cluster from which the keys are migrated. */
 export interface Source {
   readonly database: number;
   readonly clusterId: string | undefined;
@@ -101,7 +102,7 @@ export function* migration(options: MigrateOptions, source: Source): Asking<Repl
   return (yield* open(options, source)) ?? (yield* send(dumped, options)) ?? OK;
 }
 
-/** Returns the first error. The keys that it does not concern are moved all the same. */
+/** Transfers the keys, and returns the first error. Keys unaffected by an error are still migrated. */
 function* send(first: readonly Dumped[], { copies }: MigrateOptions): Asking<Failure | undefined> {
   let dumped = first;
   let family: Family = 'redis';
@@ -147,7 +148,10 @@ function* dump(
 /** Copies a reply, whose bytes are valid only during this event-loop turn. */
 const copyOf = (reply: Reply): Buffer => (Buffer.isBuffer(reply) ? Buffer.from(reply) : EMPTY);
 
-/** No key is sent before the database is selected: after a refused SELECT it would land in another one. */
+/**
+ * Logs in at the target and selects the database. Keys are sent only afterwards: if SELECT failed, pipelined keys would
+ * land in the wrong database.
+ */
 function* open(options: MigrateOptions, source: Source): Asking<Failure | undefined> {
   const { login, database, replaces } = options;
   const needed: Words[] = [...(login.length === 0 ? [] : [['AUTH', ...login]]), ['SELECT', `${database}`]];

@@ -1,4 +1,4 @@
-/** The MIGRATE commands of a dispatcher's clients. A client's later commands wait for its migration (`migration.ts`), and nobody else does. */
+/** Runs the MIGRATE commands of a dispatcher's clients (`migration.ts`). A migration blocks only its own client. */
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
@@ -26,7 +26,7 @@ export type Dial = (host: string, port: number) => Target;
 /** What MIGRATE needs of the process. */
 export interface Migrating {
   readonly dial: Dial;
-  /** Undefined before the server has joined. */
+  /** The cluster's id; undefined until the server has joined its cluster. */
   readonly clusterId: () => string | undefined;
 }
 
@@ -114,10 +114,10 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
   ): void {
     const name = linkNameOf(options);
     const old = this.#links.get(connection);
-    // Keys go only over the connection that has logged in and selected their database, even if that has failed since.
+    // Reuse the connection even if it has failed: a new one would not be logged in, or in the right database.
     const link = old?.name === name ? old : this.#open(connection, name, options);
     link.target.ask(commands, options.timeoutMs, (heard) => {
-      // The target may have closed a connection that was kept.
+      // The target may have closed a cached connection while it was idle, so retry the handshake on a new one.
       const wasStale = heard.failure !== undefined && to === 'opening' && link === old;
       if (!wasStale || !this.#running.has(connection)) return hear(heard);
       this.#open(connection, name, options).target.ask(commands, options.timeoutMs, hear);

@@ -1,6 +1,7 @@
 /**
- * What the owner does for a MIGRATE, which the client's server directs (`migration.ts`). Each step is a MIGRATE without a host, so it
- * is routed and checked like the command itself.
+ * The steps of a MIGRATE that run at the keys' owner; the client's server drives them (`migration.ts`). Each step is
+ * encoded as a MIGRATE with an empty host, so that it is routed and checked like the real command. `family` is the dump
+ * format: `redis` or `valkey`.
  *
  *     MIGRATE "" DUMP "" family "" KEYS key …             → for each key nil, or its time to live, its payload and its fingerprint
  *     MIGRATE "" COPY "" family "" KEYS key …             → the same for keys that will not be deleted
@@ -70,7 +71,7 @@ interface Dump {
   readonly ttlMs: number;
   readonly payload: Buffer;
   readonly digest: Buffer;
-  /** A hash whose fields expire changes without a write. */
+  /** Whether the value is a hash with expiring fields, and so can change without a write. */
   readonly hasFieldTimes: boolean;
 }
 

@@ -3,7 +3,7 @@
  * size in flight is limited. Other clients with large commands are not read meanwhile, and are admitted in order.
  *
  *     announced ─► waiting ─► admitted ─► answered: the next one is admitted
- *                                └── it takes too long: it counts no more
+ *                                └── timed out: no longer counts towards the limit
  *
  * This file has no clock. The caller calls `expire` periodically while a client waits.
  */
@@ -29,7 +29,7 @@ export class Admission {
   /** The waiting connections with the sizes of their commands, in order of arrival. */
   readonly #waiting = new Map<Applicant, number>();
 
-  /** A command that is alone may have more than `bytesMax`. */
+  /** `bytesMax` limits the total size of admitted commands. A larger command is admitted when no other is. */
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
   }

@@ -5,9 +5,9 @@
  *      answers     now       a ticket   now
  *      written     at once   ┄┄┄┄┄┄┄┄►  waits behind the ticket
  *
- * While no ticket is open, answers go straight to the writer. A ticket remembers which version of RESP the connection
- * used when the command came, since HELLO may change it in the meantime. This file knows neither sockets nor limits. It
- * only counts, for the file that sets the limits.
+ * A ticket is a placeholder for a deferred answer. While no ticket is open, answers go straight to the writer. A ticket
+ * remembers the RESP version in use when its command arrived, since HELLO may change it meanwhile. The queue only keeps
+ * counts; its caller enforces the limits.
  *
  * Invariants
  *   1. The first entry in the queue is an open ticket. Everything before it has been written.
@@ -21,7 +21,7 @@ import { invariant } from '../../common/invariant.ts';
 import type { Reply } from '../../common/reply.ts';
 import { type Protocol, type RespWriter, weightOf } from './writer.ts';
 
-/** An answer that is still to come. It is given once. After the connection has closed, it is ignored. */
+/** A handle for a deferred answer. Use it exactly once. If the connection has closed, the answer is ignored. */
 export interface Ticket {
   answer(reply: Reply): void;
   /** Like `answer`, with bytes already encoded for the version of RESP that was in use when the ticket was made. */
@@ -34,10 +34,10 @@ interface Sized {
   readonly size: number;
 }
 
-/** The assumed size of answers before there has been one. */
+/** The initial estimate of an answer's size (`usualAnswerBytes`). */
 const FIRST_ANSWER_BYTES = 1024 * 1024;
 
-/** How much this estimate falls with each smaller answer. After a few dozen answers it is about right. */
+/** The rate at which the estimate decays with each smaller answer. It converges within a few dozen answers. */
 const SINKING = 1 / 32;
 
 /** A ticket that keeps its place in the order, but sends nothing. */
@@ -71,7 +71,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
   /** The size of recent answers: rises at once to that of the largest, and falls slowly. */
   usualAnswerBytes = FIRST_ANSWER_BYTES;
 
-  /** `settling` is called with the ticket's command and its answer just before that is accepted. */
+  /** `settling` is called with a ticket's command and answer, just before the answer is written or queued. */
   constructor(writer: RespWriter, settling: Settling<Command>) {
     this.#writer = writer;
     this.#settling = settling;
@@ -109,7 +109,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
     this.#blocking = this.next - 1;
   }
 
-  /** Writes a message behind all answers so far, except that of a command that blocks. */
+  /** Writes a push message after all earlier answers, but ahead of a blocked command's pending answer. */
   push(bytes: Buffer): void {
     if (this.length > 0 && this.#blocking === this.next - 1) this.insertBefore(this.#blocking, bytes);
     else this.replyRaw(bytes);
@@ -188,7 +188,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
     this.#newlyHeld += bytes;
   }
 
-  /** How many bytes of answers have had to wait behind a ticket since this was last asked. */
+  /** Returns and resets the number of answer bytes that were queued behind a ticket since the last call. */
   takeNewlyHeld(): number {
     const bytes = this.#newlyHeld;
     this.#newlyHeld = 0;

@@ -1,5 +1,5 @@
 /**
- * Answers that wait because the client does not read, in order.
+ * A queue of output that a slow client has not read yet.
  *
  *     short, short, short, large, short ──► │ copied together │ large │ copied together │
  *
@@ -20,7 +20,7 @@ const ROOM_BYTES_MAX = 64 * 1024;
 export class Backlog {
   size = 0;
   readonly #pieces = new Deque<Buffer>();
-  /** How much of the first piece is taken already. */
+  /** The number of bytes already taken from the first piece. */
   #begun = 0;
   /** The buffer for copies. From `#start` to `#end` it holds the last piece, which is not in `#pieces` yet. */
   #room = EMPTY;
@@ -79,7 +79,7 @@ export class Backlog {
     this.#end += piece.length;
   }
 
-  /** Ends the last piece. */
+  /** Moves the bytes copied so far into `#pieces`, as one piece. */
   #seal(): void {
     if (this.#start === this.#end) return;
     this.#pieces.push(this.#room.subarray(this.#start, this.#end));

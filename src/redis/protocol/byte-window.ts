@@ -1,5 +1,5 @@
 /**
- * The part of a byte stream that has arrived but has not been used yet, always in one piece.
+ * A contiguous buffer for the received but unconsumed part of a byte stream.
  *
  *      ┌───────────────┬─────────────────────────┬────────────┐
  *      │ used          │ arrived                 │ free       │   data
@@ -18,10 +18,10 @@ import { allocate } from '../../common/util/large-buffers.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { putBytes } from '../../common/util/short-copy.ts';
 
-/** Enough for most commands, and small enough for ten thousand connections that send their commands in tiny pieces. */
+/** The minimum buffer size: enough for most commands, yet affordable for 10,000 connections with partial commands. */
 const GATHER_BYTES_MIN = 512;
 
-/** Once this much has arrived, the buffer grows by a larger factor, if that much is expected. */
+/** From this size on, the buffer grows by `GROWTH_MAX` if the item's expected size is known. */
 const MUCH_BYTES = 64 * 1_024;
 const GROWTH_MAX = 16;
 
@@ -33,12 +33,12 @@ const GROWTH_MAX = 16;
 const HUGE_BYTES = 4 * 1024 * 1024;
 const HUGE_GROWTH = 12;
 
-/** Room behind a huge item, for its last short parts and for what the same read brings. Without it all would be copied again. */
+/** Slack after a huge item, for its trailing arguments and any data read with them. Avoids copying the item again. */
 const SPARE_BYTES = 256 * 1_024;
 
 /**
- * Estimates the size of an unfinished item, known to have `total` bytes including a part of `length`. Returns 0
- * (unknown) unless that part is huge and most of the item.
+ * The expected size of an unfinished item that has at least `total` bytes, including one string of `length` bytes.
+ * Returns 0 (unknown) unless that string is huge and makes up most of the item.
  */
 export const expectedWith = (length: number, total: number): number =>
   length >= HUGE_BYTES && length > total / 2 ? total : 0;

@@ -44,7 +44,7 @@ export interface Limited {
   readonly isNoEvict: boolean;
 }
 
-/** Whether clients must be looked at from time to time. Hard limits are checked whenever something is sent. */
+/** Whether the limits require periodic checks. Hard limits do not, since they are checked on every send. */
 export const needsLooks = ({ normal, pubsub, bytesMax }: ClientLimits): boolean =>
   Math.min(normal.softBytes, pubsub.softBytes, bytesMax) < Infinity;
 

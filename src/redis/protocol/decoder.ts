@@ -33,7 +33,7 @@ export function decodeReply(raw: Buffer): Reply {
 class Decoder {
   readonly #raw: Buffer;
   #at = 0;
-  /** What is wrong. Once this is set, all values are meaningless. */
+  /** The first decoding error. Once it is set, decoded values are meaningless. */
   #why: string | undefined;
 
   constructor(raw: Buffer) {

@@ -2,8 +2,8 @@
  * Lets a command run inside EXEC as if its client had sent it. While a connection has a diversion, the command's
  * replies and flow control calls go to the diversion instead. Push messages still go to the connection.
  *
- *     run ─► the command ─┬─ answers, now or with a ticket ─► done when nothing is withheld, and it has let its client go
- *                         └─ holds its client back without an answer ─► runs again when it lets go
+ *     run ─► the command ─┬─ answers, now or with a ticket ─► done once reply and client are both released
+ *                         └─ holds its client back without an answer ─► runs again once released
  */
 import type { Reply } from '../../common/reply.ts';
 import type { Ticket } from './answer-queue.ts';
@@ -11,7 +11,7 @@ import type { Ticket } from './answer-queue.ts';
 /** A reply, or its bytes. */
 export type Answer = { readonly reply: Reply } | { readonly raw: Buffer };
 
-/** Yields each command, and goes on with its answer. */
+/** A generator that yields each command to run, and is resumed with that command's answer. */
 export type Steps<Result> = Generator<() => void, Result, Answer>;
 
 interface Running {
@@ -29,7 +29,7 @@ export class Diversion {
   #isHeldBack = false;
   #withheld = 0;
 
-  /** Runs the commands one after the other. `then` hears the result, perhaps before this returns. */
+  /** Runs the commands in order, and calls `then` with the result, possibly synchronously. */
   runAll<Result>(steps: Steps<Result>, then: (result: Result) => void): void {
     const goOn = (first: IteratorResult<() => void, Result>): void => {
       let next = first;
@@ -43,7 +43,7 @@ export class Diversion {
     goOn(steps.next());
   }
 
-  /** Returns the answer if the command is done at once. Otherwise `then` hears it later. */
+  /** Returns the answer if the command completes synchronously. Otherwise passes it to `then` later. */
   #run(command: () => void, then: (answer: Answer) => void): Answer | undefined {
     const running = { command, then, isClaimed: false, answer: undefined };
     this.#running = running;

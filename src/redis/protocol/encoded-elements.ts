@@ -1,4 +1,4 @@
-/** Takes an array reply apart without decoding its elements. Decoding would lose types that `Reply` does not tell apart. */
+/** Splits an array reply without decoding its elements, because `Reply` cannot represent all RESP types. */
 import { noteProgress } from '../../common/progress.ts';
 import { Encoded, NO_LIST, type Reply } from '../../common/reply.ts';
 import { decodeReply, ReplyScanner } from './scanner.ts';
@@ -8,7 +8,7 @@ import type { Protocol } from './writer.ts';
 const MINUS = 0x2d;
 const LF = 0x0a;
 
-/** The reply to a transaction, from its bytes in this version of RESP. Each element of an array keeps its bytes, unless it is an error. */
+/** Splits the encoded reply to a transaction. Errors are decoded; all other elements stay encoded. */
 export function withEncodedElements(raw: Buffer, protocol: Protocol): Reply {
   if (raw[0] !== SIGN.array) return decodeReply(raw);
   if (raw[1] === MINUS) return NO_LIST;

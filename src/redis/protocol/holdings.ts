@@ -1,15 +1,15 @@
 /**
  * Accounts for the memory that a server holds for all its clients, and picks whom to disconnect when it is too much.
  *
- *     commands     unfinished ones, those of open transactions, and those whose client has not read earlier answers
- *     answers      those that their client has not read yet
+ *     commands     partly received, queued in a transaction, or waiting for the client to read earlier answers
+ *     answers      not yet read by the client
  *
  * Commands are counted as they arrive. Unread answers are summed only after a good amount has been added, since most
  * are read at once, and exact counting would cost more than answering.
  *
- * The server link with the most unread answers is exempt. However fast it reads, one batch may give it the large values
- * of many clients, which are in memory before they can be counted. The link gets no further batch until it has read
- * them.
+ * Among the connections from other servers ("links"), the one with the most unread answers is exempt. Even if it reads
+ * quickly, a single batch can produce large answers for many of its clients before they are counted. Instead, no
+ * further commands are taken from that link until it has read those answers.
  */
 export interface Holder {
   /** Undefined if the client has not logged in. */
@@ -22,11 +22,11 @@ export interface Holder {
 
 export interface HoldingLimits {
   /**
-   * Bytes of commands that are kept, and of the names of channels, over all connections. Beyond this, the connection with
-   * the most of them is cut.
+   * The limit for buffered commands and subscribed channel names, over all connections. Above it, the connection that
+   * holds the most is closed.
    */
   readonly processGatheredBytesMax: number;
-  /** Bytes of answers that were not read, over all connections. Beyond this, those with the most of them are cut. */
+  /** The limit for unread answers, over all connections. Above it, the connections with the most are closed. */
   readonly processUnreadBytesMax: number;
 }
 
@@ -36,12 +36,12 @@ export interface HoldingLimits {
  */
 const LOOKS = 16;
 
-/** Enough for everything that a client is told before it has logged in. */
+/** The allowance for a client that has not logged in. It covers every reply that such a client can get. */
 const STRANGER_BYTES = 1_024;
 
 /**
- * Roughly the most clients behind a server's link. A link's bytes are divided by this, so it is cut only when it alone
- * is to blame.
+ * Roughly the maximum number of clients that share a server's link. A link's bytes are divided by this when choosing
+ * whom to disconnect, so that links are closed last.
  */
 const MANY = 1_024;
 
@@ -52,7 +52,7 @@ export class Holdings<One extends Holder> {
   readonly #holders: Iterable<One>;
   readonly #cut: (holder: One, why: string) => void;
   #gathered = 0;
-  /** Bytes of answers since they were last looked at. */
+  /** The answer bytes added since the unread total was last computed. */
   #added = 0;
 
   /** `holders` must be iterable repeatedly. `why` is a human-readable reason. */
@@ -62,7 +62,7 @@ export class Holdings<One extends Holder> {
     this.#cut = cut;
   }
 
-  /** Whether commands may wait here until their client has read its answers. */
+  /** Whether there is enough memory to buffer more commands from clients that are not reading their answers. */
   get isRoomy(): boolean {
     return this.#gathered < this.#limits.processGatheredBytesMax / 2;
   }
@@ -75,7 +75,7 @@ export class Holdings<One extends Holder> {
     this.#gathered += bytes;
     const most = this.#limits.processGatheredBytesMax;
     if (this.#gathered <= most) return;
-    // This can happen at each read, so nothing is sorted.
+    // A linear scan rather than a sort, since this may run on every socket read.
     let heaviest: One | undefined;
     let weightMax = -1;
     for (const holder of this.#holders) {
@@ -131,7 +131,7 @@ export class Holdings<One extends Holder> {
   }
 }
 
-/** A client's rank for being disconnected. Clients that have not logged in go before any user. */
+/** A client's priority for disconnection; the highest goes first. Clients that have not logged in rank highest. */
 function weightOf(holder: Holder, bytes: number): number {
   if (holder.open.isForMany) return bytes / MANY;
   return holder.user === undefined && bytes > STRANGER_BYTES ? bytes * 2 ** 30 : bytes;

@@ -20,7 +20,7 @@ export interface Observed {
 }
 
 export class IdleClients<Client extends Observed> {
-  /** What each client had sent and read when it was last seen to do something. */
+  /** For each client, a snapshot of its activity counters, and when they last changed. */
   readonly #seen = new WeakMap<Client, { readonly progress: string; readonly atMs: number }>();
 
   among(clients: Iterable<Client>, nowMs: number, timeoutMs: number): readonly Client[] {

@@ -1,7 +1,7 @@
 /**
- * What a client has sent and what was not handled yet, in order.
+ * A client's unprocessed input. It is consumed in this order:
  *
- *     handed over and held back ─► what is no command ─► bytes
+ *     parsed commands that were held back ─► a parse error ─► unparsed bytes
  */
 import { faults } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';
@@ -50,7 +50,7 @@ export class Inbox {
     return Math.max(this.#parser.buffered, this.#parser.announced) + this.#heldBackBytes;
   }
 
-  /** How long the unfinished command is at least. */
+  /** A lower bound for the size of the partly received command. */
   get announced(): number {
     return this.#parser.announced;
   }
@@ -65,7 +65,7 @@ export class Inbox {
     return this.#parser.isIdle && this.#heldBack.length === 0 && this.#offence === undefined;
   }
 
-  /** Whether nothing can be taken before more arrives. */
+  /** Whether all complete commands have been taken, so that more input is needed. */
   get isRead(): boolean {
     return this.#isRead && this.#heldBack.length === 0 && this.#offence === undefined;
   }

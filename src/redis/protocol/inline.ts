@@ -50,8 +50,8 @@ export function splitInline(line: Buffer): Split {
 }
 
 /**
- * A web page can make a browser send a POST request to any local port, and each line of it would run as a command. Like
- * Redis, we close the connection when we see one of these two words.
+ * Detects HTTP requests. A web page can make a browser POST to any local port, and each line would run as a command.
+ * Like Redis, we close the connection on a line that starts with `POST` or `Host:`.
  */
 function isHttp(name: Buffer | undefined): boolean {
   if (name === undefined || name.length < 4 || name.length > 5) return false;

@@ -30,7 +30,7 @@ export class JoinedLists {
     return end <= length ? length : Math.ceil(share < 1 ? (end / share) * MARGIN : end);
   }
 
-  /** `list`: encoded, whole, and of the same kind as all others. `bytes`: what `bytesWith` has said. */
+  /** Appends a complete encoded list, of the same RESP type as the others. `bytes` is the result of `bytesWith`. */
   add(list: Buffer, bytes: number): void {
     const start = list.indexOf(LINE_END) + LINE_END.length;
     const length = Number(list.toString('latin1', 1, start - LINE_END.length));

@@ -1,4 +1,4 @@
-/** Copies a command for later turns of the event loop, in which the buffer that it came in holds something else. */
+/** Copies a command's arguments so that they stay valid after the input buffer is reused. */
 import { noteProgress } from '../../common/progress.ts';
 
 export const keptWords = (words: readonly Buffer[]): readonly Buffer[] =>

@@ -1,20 +1,20 @@
 /**
- * Decides whether one more client gets a place at a server.
+ * Decides whether a server accepts one more connection. The fuller the server is, the fewer hosts may connect:
  *
- *      ├── everybody ─────────────────────┬─ nobody with too many ─┬─ this machine ─┤
+ *      ├── everybody ─────────────────────┬─ hosts under max / 4  ─┬─ this machine ─┤
  *      0                                max · 7/8               max − 32            max
  *
- * An application that leaks connections, or somebody who wants to do harm, would otherwise keep out all others: other
- * applications, and the operator, who could put an end to it.
+ * Otherwise an attacker, or an application that leaks connections, could lock out all other applications, and even the
+ * operator who could fix the problem.
  */
 export interface Places {
   readonly max: number;
   readonly taken: number;
-  /** How many of the taken places belong to the client's host. */
+  /** The number of existing connections from the client's host. */
   readonly takenByHost: number;
 }
 
-/** The number of places reserved for clients on the server's own machine. */
+/** The number of connections reserved for clients on the server's own host. */
 const KEPT = 32;
 
 export function hasPlace(isLocal: boolean, { max, taken, takenByHost }: Places): boolean {

@@ -46,7 +46,7 @@ export interface RequestLimits {
   readonly commandBytesMax: number;
 }
 
-/** The limits that the contract promises. Larger commands get a `LIMIT` error. Few commands take the longest arguments. */
+/** The documented request limits. Larger commands get a `LIMIT` error. Only RESTORE may use `payloadBytesMax`. */
 export const requestLimits: RequestLimits = {
   argumentBytesMax: VALUE_BYTES_MAX,
   payloadBytesMax: PAYLOAD_BYTES_MAX,
@@ -59,8 +59,9 @@ export const requestLimits: RequestLimits = {
 export type Parsed =
   | { readonly kind: 'request'; readonly request: WireRequest }
   /**
-   * A command is too large. This is said at once, since its client may never send the rest; the rest is skipped, and the
-   * stream goes on. `why` is the detail for the `LIMIT` error. `bytesMaxHere`: an argument is too long only for this server.
+   * A command is too large. This is reported at once, since the client may never send the rest. The rest is skipped,
+   * and parsing continues. `why` is the detail for the `LIMIT` error. `bytesMaxHere` is set if an argument exceeds only
+   * this server's lower, memory-dependent limit.
    */
   | { readonly kind: 'oversized'; readonly why: string; readonly bytesMaxHere?: number }
   /** The rest of the stream cannot be read. `why` is the sentence that Redis sends, without its error code. */
@@ -72,7 +73,7 @@ type Excess = Omit<Extract<Parsed, { kind: 'oversized' }>, 'kind'>;
 const STRANGER_ARGUMENTS_MAX = 10;
 const STRANGER_ARGUMENT_BYTES_MAX = 16 * 1024;
 
-/** Above these numbers, Redis treats the number itself as an error. */
+/** As in Redis, a length or count above these values is a protocol error. */
 export const BULK_BYTES_SANE = 512 * 1024 * 1024;
 const ARGUMENTS_SANE = 2_147_483_647;
 
@@ -89,7 +90,7 @@ const CR = 0x0d;
 const LF = 0x0a;
 const ZERO = 0x30;
 
-/** The results of reading a number, besides numbers ≥ 0. */
+/** Special results of `#number`, which otherwise returns the parsed non-negative value. */
 const NEGATIVE = -1;
 const INCOMPLETE = -2;
 const MALFORMED = -3;
@@ -101,7 +102,7 @@ export class WireRequest implements Request {
   readonly args: readonly Buffer[];
   /** The size of the command as it was sent, in bytes. */
   readonly size: number;
-  /** When the command was handed over. Set by the caller, and only compared by it. */
+  /** When the command was dispatched. Only the caller sets and reads this. */
   takenAt = 0;
   declare realArgs?: readonly Buffer[];
   /** The buffer that contains the command as a RESP array; undefined for an inline command. */
@@ -122,7 +123,7 @@ export class WireRequest implements Request {
   }
 }
 
-/** More arguments than all `PIAZZA` wrappers around a RESTORE have together. */
+/** An upper bound on the number of arguments before a RESTORE payload, including all `PIAZZA` wrappers. */
 const WRAPPED_WORDS_MAX = 32;
 
 export class RequestParser {
@@ -134,13 +135,13 @@ export class RequestParser {
   #offset = 0;
   /** How many arguments of the current command are missing; 0 between two commands. */
   #missing = 0;
-  /** The positions of the current command's arguments: offset and length in turns, `#noted` numbers in all. */
+  /** Alternating offsets and lengths of the current command's arguments. Only the first `#noted` numbers are valid. */
   #notes: number[] = [];
   #noted = 0;
-  /** The length of the current command, if it is known, or nearly. */
+  /** The exact or estimated length of the current command; 0 if unknown. */
   #expected = 0;
   #announced = 0;
-  /** The length of a payload in the current command, which counts for no other limit. */
+  /** The length of the current command's RESTORE payload, which does not count towards `commandBytesMax`. */
   #payloadBytes = 0;
   /** Whether the current command is being skipped, and how many bytes of its current argument remain to be skipped. */
   #isSkipping = false;
@@ -158,7 +159,7 @@ export class RequestParser {
     return this.#window.length;
   }
 
-  /** How long the unfinished command is at least, by the lengths that have come. */
+  /** A lower bound for the size of the unfinished command, from the length headers read so far. */
   get announced(): number {
     return this.#announced;
   }
@@ -326,7 +327,9 @@ export class RequestParser {
     return length === NEGATIVE || (length > BULK_BYTES_LEAST && !this.#isSane(length)) ? MALFORMED : length;
   }
 
-  /** The payload of the longest string is a little longer than Redis' usual limit. */
+  /**
+   * Whether a bulk length is allowed. A RESTORE payload may slightly exceed 512 MiB, so that the longest string fits.
+   */
   #isSane(length: number): boolean {
     const { bulkBytesMax = BULK_BYTES_SANE } = this.limits;
     if (length <= bulkBytesMax) return true;
@@ -365,7 +368,7 @@ export class RequestParser {
     return value;
   }
 
-  /** What digits without a line end mean: more may come, unless there is an error already. */
+  /** Classifies a number that is not followed by CRLF as negative, incomplete or malformed. */
   #unfinished(from: number, stop: number): number {
     const { data, end } = this.#window;
     if (from < end && data[from] === MINUS) return this.#negative(from + 1);

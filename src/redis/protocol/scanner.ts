@@ -159,7 +159,7 @@ export class ReplyScanner {
     this.#expected = 0;
   }
 
-  /** An element has ended, and with it every aggregate of which it was the last. */
+  /** Moves past a finished element, and closes every aggregate that this element completes. */
   #passed(at: number): string {
     this.#moveTo(at);
     while (this.#open.length > 0) {

@@ -9,10 +9,10 @@
  * client that is alone.
  */
 
-/** What all connections have open together. */
+/** The total of unanswered commands, or of their bytes, over all connections. */
 export class Pool {
   readonly max: number;
-  /** A connection may always have this much, however many there are. */
+  /** The minimum share of a connection, however many connections there are. */
   readonly least: number;
   open = 0;
   /** The number of connections that have something open. */
@@ -33,7 +33,7 @@ export class Share {
     this.#pool = pool;
   }
 
-  /** To be called with what the connection has open, whenever that changes. */
+  /** Updates the connection's unanswered amount. Call this whenever the amount changes. */
   note(own: number): void {
     this.#pool.open += own - this.#own;
     this.#pool.busy += Number(own > 0) - Number(this.#own > 0);

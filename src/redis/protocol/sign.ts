@@ -25,7 +25,7 @@ export const SIGN = {
   push: sign('>'),
 } as const;
 
-/** `JSON.RESP` nests as deeply as its document, which has 128 levels, and may stand in the reply to a transaction. */
+/** The maximum nesting of a reply. `JSON.RESP` can nest 128 levels deep, and may be inside a transaction's reply. */
 export const DEPTH_MAX = 160;
 
 /** The maximum length of a status, error or number. Without a limit, a line that never ends would fill the memory. */

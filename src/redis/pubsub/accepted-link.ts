@@ -1,11 +1,11 @@
 /**
- * A link of the mesh that another server has opened to our port for clients.
+ * An incoming connection of the pub/sub mesh (`mesh.ts`), which another server has opened to our client port.
  *
  *     PIAZZA RELAY MESH from to ─► +MESH ─► frames in both directions, none of them answered
  *
- * Slaves of the previous release take the greeting for that of a gateway's relay, and answer `+OK`. `to` names one run
- * of a server, and only other servers learn a gateway's name. So a client cannot use this greeting to bypass the
- * gateway's password.
+ * Slaves of the previous release mistake this greeting for a gateway's plain `PIAZZA RELAY`, and answer `+OK`. `to`
+ * must be the unique name of this server process, and only other servers know a gateway's name. So a client cannot use
+ * the greeting to bypass the gateway's password.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';

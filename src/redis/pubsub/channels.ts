@@ -49,7 +49,7 @@ export interface Message {
   readonly payload: Buffer;
 }
 
-/** One listener's subscriptions, with one character per byte. `last` is the sequence number of the latest one. */
+/** One listener's subscribed names, as latin1. `last` is the sequence number of its latest subscription. */
 type Names = Record<Listening, TextSet> & { weight: number; last: number };
 
 /** Called when a name gains or loses a subscriber. Returns the sequence number of that change. */
@@ -85,10 +85,7 @@ export function isAboutKeys(kind: Listening, name: string): boolean {
   return name.length > PATTERN_MAX || [KEYSPACE, KEYEVENT].some((start) => matchesBeginning(name, start));
 }
 
-/**
- * Whether the pattern matches any text with this beginning. If so, some first part of the pattern matches the
- * beginning.
- */
+/** Whether the pattern can match a text that starts with `start`, in which case a prefix of it matches `start`. */
 function matchesBeginning(pattern: string, start: string): boolean {
   for (let end = 1; end <= pattern.length; end += 1)
     if (matchesExactly(pattern.slice(0, end), start)) return true;
@@ -179,8 +176,8 @@ export class Channels<L extends Listener = Listener> {
   }
 
   /**
-   * Returns how many times the message was sent. Clients that are subscribed by name and by pattern get it twice. A pattern counts
-   * only if it begins with `literalMin` characters of the channel.
+   * Delivers a message, and returns the number of deliveries. A client subscribed both by name and by pattern gets it
+   * twice. Only patterns that start with at least `literalMin` literal characters are considered.
    */
   deliver({ isShard, channel, payload }: Message, literalMin = 0): number {
     const name = channel.toString('latin1');

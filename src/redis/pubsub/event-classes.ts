@@ -1,6 +1,6 @@
-/** The classes of events about keys, as in Redis: clients choose among them with `notify-keyspace-events`. */
+/** The classes of keyspace events, which `notify-keyspace-events` selects by letter, as in Redis. */
 
-/** The letter of each class. The first one that matches counts, and all other events are of the class `g`. */
+/** Each class's letter and events. The first match wins; an event without a match is of the generic class `g`. */
 const classes: readonly (readonly [letter: string, events: RegExp])[] = [
   ['n', /^new$/],
   ['m', /^keymiss$/],

@@ -1,5 +1,5 @@
 /**
- * What two servers of the mesh tell each other, as the words of a command (`mesh.ts`).
+ * The wire format of the server-to-server pub/sub mesh (`mesh.ts`). A frame is encoded like a RESP command:
  *
  *     frame    ack item …              `ack`: the number of the last item that the sender has received
  *     item     number kind name value
@@ -10,11 +10,11 @@
  * | `channel`, `pattern`, `shard` | a name | how many subscribers it has at the sender now |
  * | `missed` | a channel with messages that the receiver was not sent | `channel`, `shard`, or `all` for any channel |
  * | `pending` | a channel on which a script publishes if it is committed | `channel` or `shard` |
- * | `settled` | | the number of such an item: the messages are sent, or void |
- * | `table` | | `again` if the sender has forgotten the receiver's; all subscriptions of the sender follow |
- * | `complete` | | that was all of them |
+ * | `settled` | | the number of a `pending` item whose messages were now sent or cancelled |
+ * | `table` | | starts a list of all the sender's subscriptions. The value `again` asks for the receiver's list |
+ * | `complete` | | ends that list |
  *
- * Other kinds are for the process around the mesh, which ignores those that it does not know.
+ * The mesh passes other kinds of item on to its process, which ignores unknown kinds.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 
@@ -54,7 +54,7 @@ export function wordsOfFrame({ ack, items }: Frame): readonly (Buffer | string)[
   return words;
 }
 
-/** Undefined if these words are no frame. */
+/** Decodes a frame; undefined if it is malformed. */
 export function frameIn(words: readonly Buffer[]): Frame | undefined {
   const ack = numberIn(words[0] ?? EMPTY);
   if (ack === undefined || words.length % WORDS_AN_ITEM !== 1) return undefined;

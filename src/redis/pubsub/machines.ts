@@ -1,13 +1,14 @@
 /**
- * Asks and informs the other machines that act as one Redis about their clients, over the mesh (protocol, M6).
+ * Requests ("questions") and notifications between servers that act as one Redis, for commands such as CLIENT LIST.
+ * They are sent over the pub/sub mesh (protocol, M6).
  *
  *     ask ─► every machine that may have clients ─┬─ it answers
- *                                                 ├─ it is dead, or of an earlier version ─► it does not count
+ *                                                 ├─ it is dead, or of an earlier version ─► it is skipped
  *                                                 └─ the time is over ─────────────────────► it is named as silent
  *
  * | item | name | value |
  * | --- | --- | --- |
- * | `clients` | | none. It begins each table of a machine that takes part; what was agreed with it before is void |
+ * | `clients` | | empty. Sent with each full sync: the sender takes part, and any earlier state about it is void |
  * | `question` | a number | words, in RESP |
  * | `answer` | that number | a reply, in RESP |
  * | `part` | | the beginning of the next value, which is too long for one item |
@@ -23,7 +24,7 @@ import { encodeReply } from '../protocol/writer.ts';
 import { type Item, itemOf, numberIn } from './frames.ts';
 import type { Mesh } from './mesh.ts';
 
-/** The size of the parts of a long value. A link accepts no longer argument than a client may send. */
+/** Long values are split into parts of this size, because a mesh link has the same argument limit as a client. */
 const PART_BYTES = 1 << 20;
 
 /** The backlog above which optional items are not sent to a machine, so that the mesh does not drop it. */
@@ -34,11 +35,11 @@ const SHORT_BYTES = 1_024;
 
 const UNKNOWN = 'the other machines';
 
-/** The dispatcher that has the clients. */
+/** The local handler of other servers' requests and notifications. */
 export interface Participant {
   /** The items that bring a machine up to date if it may have missed some. */
   allShared(): readonly Item[];
-  /** `then` is called once, perhaps later. */
+  /** Answers another server's request by calling `then` once, possibly asynchronously. */
   answer(words: readonly Buffer[], machine: string, then: (answer: Reply) => void): void;
   heard(item: Item, machine: string): void;
   /** Items to or from this machine may have been lost. */
@@ -48,9 +49,9 @@ export interface Participant {
 export interface Question {
   readonly words: readonly Buffer[];
   readonly waitMs: number;
-  /** Whether the other answers do not matter after this one. */
+  /** Whether this answer settles the request, so that the remaining answers need not be awaited. */
   readonly isConclusive?: (answer: Reply) => boolean;
-  /** Machines that owe an earlier answer beyond its time are not asked. */
+  /** Whether to skip servers that have not answered since an earlier request timed out. */
   readonly skipsLate?: boolean;
   /** Called with each answer as it arrives, before any later item from that machine. */
   readonly onAnswer?: (answer: Reply, machine: string) => void;
@@ -78,7 +79,7 @@ export class Machines {
   readonly #known = new Set<string>();
   readonly #late = new Set<string>();
   readonly #parts = new Map<string, Buffer[]>();
-  /** The open questions by number. A client waits for each, which bounds them. */
+  /** The pending requests, by number. Each blocks a client, so there are no more of them than clients. */
   readonly #open = new Map<number, Open>();
   #number = 0;
 
@@ -97,7 +98,7 @@ export class Machines {
     for (const item of this.items) this.#mesh.share(item);
   }
 
-  /** `then` is called once, perhaps before this returns. */
+  /** Sends a request to all other servers. `then` is called once with the outcome, possibly synchronously. */
   ask(question: Question, then: (outcome: Outcome) => void): void {
     if (!this.#mesh.hasList) return then({ answers: [], silent: [UNKNOWN] });
     const asked = this.#candidates.filter((name) => question.skipsLate !== true || !this.#late.has(name));
@@ -149,7 +150,7 @@ export class Machines {
     }
   }
 
-  /** The machines to ask. They include servers whose table is incomplete, since these may turn out to take part. */
+  /** The servers to ask. Includes those whose initial sync is unfinished, since they may turn out to take part. */
   get #candidates(): readonly string[] {
     return this.#mesh.living.filter((name) => this.#known.has(name) || !this.#mesh.hasTableOf(name));
   }

@@ -1,6 +1,6 @@
 /**
- * The mesh: every server with clients knows the subscriptions of all others, and sends each message straight to those that have
- * a subscriber for it (protocol, M1 to M5). There is one in each process.
+ * The pub/sub mesh between servers, with one instance per process. Each server knows the subscriptions of all others,
+ * and sends a message directly to the servers that have subscribers for it (protocol, M1 to M5).
  *
  *     listed, or a link opens ─► we send: missed, table … complete ─► changes and messages, each until it is acknowledged
  *                 ▲                                                              │ silent, dead, or too far behind
@@ -9,16 +9,15 @@
  * A peer is one run of a server process; its *table* is its subscriptions. Two peers may have several links, since both
  * dial. Each sends on its newest link, starting with the first unacknowledged item. So a broken link loses nothing.
  *
- * The mesh knows no sockets and no clients. Time passes only in ticks, so a process that was busy itself does not blame
- * its peers.
+ * The mesh does no I/O. It measures time in timer ticks, so a stall of this process does not count as a peer's silence.
  *
  * Invariants
  *   1. A peer's items are applied once, and in the order of their numbers.
  *   2. A peer that is not dropped is sent every message for which it has a subscriber; while its table is not complete, every
  *      message.
- *   3. A peer that was dropped hears which channels it has missed before it gets another message.
- *   4. A subscription that a dropped peer has not acknowledged ends when that peer is back.
- *   5. A message that a peer has announced is settled by it, or its subscribers here are cut off.
+ *   3. A dropped peer that reconnects is told which channels it missed before it gets another message.
+ *   4. When a dropped peer reconnects, local clients whose subscriptions it never acknowledged are disconnected.
+ *   5. If a peer announces a message but never publishes or cancels it, its local subscribers are disconnected.
  */
 import { KeyMap } from '../../common/util/key-map.ts';
 import { scaledToMemory } from '../../common/memory-limit.ts';
@@ -35,8 +34,8 @@ import { Subscriptions } from './subscriptions.ts';
 export const TICK_MS = 100;
 
 /**
- * The silence timeout for a peer that is not on our list, which is how a slave sees a gateway. Gateways run no long
- * scripts, and replies to scripts that publish wait this long, so it is shorter than the request timeout.
+ * The silence timeout for an unlisted peer, such as a gateway as seen by a slave. It is shorter than the request
+ * timeout, because a publishing script's reply may wait this long. That is safe, since gateways run no long scripts.
  */
 export const GATEWAY_TIMEOUT_MS = 2_000;
 
@@ -74,7 +73,7 @@ export interface MeshEvents extends Pick<Clock, 'after'> {
   /** Delivers a peer's message to the local subscribers. */
   deliver(message: Message): void;
   cutOff(gap: Gap): void;
-  /** An item that a peer has passed to `share` or `tell`. */
+  /** Receives an item that a peer has passed to `share` or `tell`. */
   shared(item: Item, peer: string): void;
   /** The items that bring a peer up to date if it may have missed shared items. */
   allShared(): readonly Item[];
@@ -98,9 +97,11 @@ interface Peer {
   /** The number of the peer's last item that we have applied, and whether we still have to acknowledge it. */
   received: number;
   isAckDue: boolean;
-  /** The peer knows our subscriptions up to this item number, or else sends us every message. */
+  /**
+   * Our last item that the peer has acknowledged. Messages for subscriptions up to this number are sure to reach us.
+   */
   acknowledged: number;
-  /** The peer may have missed the messages above this number. Cleared once it has acknowledged being told so. */
+  /** The peer may have missed messages numbered above this. Cleared once it has acknowledged our `missed` items. */
   missedAfter: number | undefined;
   /** The number of the last item of the greeting that tells the peer what it has missed. */
   toldUpTo: number;
@@ -119,7 +120,7 @@ export class Mesh {
   readonly #peers = new Map<string, Peer>();
   /** The peers that are not dropped. */
   readonly #present = new Set<Peer>();
-  /** The servers that should be there, and how long each may be silent. */
+  /** The expected servers, each with its silence timeout in ms. */
   #listed: ReadonlyMap<string, number> = NO_LIST;
   #number = 0;
   #isFlushDue = false;
@@ -207,7 +208,7 @@ export class Mesh {
     for (const item of items) {
       if (item.number <= peer.received) continue;
       peer.received = item.number;
-      // A long table is a sign of life.
+      // Progress in receiving a long subscription table counts as a sign of life.
       if (!peer.isComplete) peer.silentMs = 0;
       this.#apply(peer, item);
     }
@@ -225,13 +226,13 @@ export class Mesh {
     return this.#number;
   }
 
-  /** Tells all peers. */
+  /** Sends an item to all peers. */
   share(item: Item): void {
     const numbered = this.#numbered(item);
     for (const peer of this.#present) this.#add(peer, numbered);
   }
 
-  /** Tells one peer, unless it is dropped. */
+  /** Sends an item to one peer, unless that peer is dropped. */
   tell(name: string, item: Item): void {
     const peer = this.#peers.get(name);
     if (peer?.stream !== undefined) this.#add(peer, this.#numbered(item));

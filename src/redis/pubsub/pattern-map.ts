@@ -2,7 +2,7 @@
  * A map whose keys are glob patterns, indexed by the literal text with which each begins. So a channel is compared only with
  * the patterns that can match it.
  *
- * Invariant: `#lengths` says how many prefixes of each length there are, and no prefix is without a pattern.
+ * Invariant: `#lengths` counts the indexed prefixes of each length, and every indexed prefix has at least one pattern.
  */
 import { KeyMap } from '../../common/util/key-map.ts';
 import { matchesExactly } from '../commands/glob.ts';

@@ -1,10 +1,10 @@
 /**
- * Keeps the messages of each connection in the order of its commands, and its answers until the messages have arrived (M4).
+ * Publishes a connection's messages in command order, and delays each reply until its messages have arrived (M4).
  *
  *     SET k v     PUBLISH a 1              EVAL …publish a 2…
- *     at once     when SET is answered     when PUBLISH is answered: it leaves from another server, the owner
+ *     at once     when SET is answered     when PUBLISH is answered: the key owner sends this message
  *
- * Messages that leave from this server keep their order by themselves, so they do not wait for each other's answers.
+ * Messages sent by this server stay in order anyway, so consecutive PUBLISH commands do not wait for each other.
  */
 import { Deque } from '../../common/util/deque.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -115,7 +115,7 @@ export class Publishers {
     return () => publish(true);
   }
 
-  /** What a client has published is sent even if it does not wait for the answer. */
+  /** Handles a disconnect. The client's queued messages are still published. */
   closed(client: Publisher): void {
     const line = this.#lines.get(client);
     if (line === undefined) return;
@@ -146,7 +146,7 @@ export class Publishers {
     return line;
   }
 
-  /** Sends the waiting publications that no other kind of unanswered command precedes. */
+  /** Sends queued publications in order, stopping at the first that must wait for an earlier non-publishing command. */
   #send(client: Publisher, line: Line): void {
     for (let first = line.waiting.at(0); first?.messages !== undefined; first = line.waiting.at(0)) {
       if (client.pending > line.open && client.firstUnwritten < first.answer) return;

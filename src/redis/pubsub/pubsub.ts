@@ -33,7 +33,7 @@ const LOADED = 'loaded';
 
 const scriptItem = ({ text, isLoaded }: BookText): Item => itemOf('script', isLoaded ? LOADED : '', text);
 
-/** Whether this command may change what all servers share. Its answer waits until they have heard. */
+/** Whether the command may change state that all servers share. If so, its reply waits for their acknowledgements. */
 export const isShared = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
   name === 'script'
     ? isWord(word, 'load') || isWord(word, 'flush')
@@ -47,9 +47,9 @@ export interface SubscriberSet {
   cutOff(gap: Gap): number;
 }
 
-/** Sends each message once by way of the gateway that leads. Nothing is acknowledged, so a server may miss some. */
+/** The legacy transport: relays messages through the leader's gateway. Without acknowledgements, it may lose some. */
 export interface Relaying {
-  /** Whether there is a server that gets messages in no other way. */
+  /** Whether any server is too old for the mesh, and so needs the relay. */
   isNeeded(): boolean;
   send(message: Message): void;
   /** How many messages were not sent to a slave, because it had not read the earlier ones. */
@@ -57,7 +57,7 @@ export interface Relaying {
 }
 
 export interface PubSubOptions extends Pick<Clock, 'after'> {
-  /** The name of this run of the server. Without one, no other server can reach it. */
+  /** This process' unique name in the mesh. Without a name, no other server can connect to it. */
   readonly name?: string;
   /** Runs `then` at the end of this turn. */
   readonly soon: (then: () => void) => void;
@@ -111,12 +111,14 @@ export class PubSub {
     this.#settings = new SharedSettings(options.settings, (item) => this.mesh.share(item));
   }
 
-  /** Whether this server has yet to meet the others. Until then it does not know their subscribers and scripts. */
+  /**
+   * Whether the initial sync with the other servers is unfinished, so that their subscribers and scripts are unknown.
+   */
   get isStarting(): boolean {
     return this.#starting !== undefined;
   }
 
-  /** Begins the startup phase, which lasts until this server knows which others there are, and has met them. */
+  /** Begins the startup phase, which lasts until this server knows the list of servers and has synced with them. */
   expectPeers(isListKnown: () => boolean): void {
     this.#starting = [];
     this.#isListKnown = isListKnown;
@@ -133,7 +135,7 @@ export class PubSub {
     else this.#starting.push(then);
   }
 
-  /** Sends messages to all subscribers. Those at this server have them when it returns. */
+  /** Sends messages to the subscribers on all servers. Local delivery is synchronous. */
   publish(messages: readonly Message[]): Receipt {
     const receipt = new Receipt();
     const relaying = this.relaying?.isNeeded() === true ? this.relaying : undefined;
@@ -150,7 +152,7 @@ export class PubSub {
     return receipt;
   }
 
-  /** Sends a message to the subscribers at this server, and returns to how many. */
+  /** Sends a message to this server's subscribers, and returns the number of deliveries. */
   deliver(message: Message): number {
     let count = 0;
     for (const dispatcher of this.dispatchers) count += dispatcher.deliver(message);

@@ -22,7 +22,7 @@ export class Receipt {
     this.#missing += 1;
   }
 
-  /** Records an acknowledgement for `count` subscribers, or one that will never come. */
+  /** Resolves one expected acknowledgement, adding `count` subscribers. Pass 0 if it will never arrive. */
   settle(count: number): void {
     this.count += count;
     this.#missing -= 1;

@@ -1,6 +1,6 @@
 /**
- * The channels on which this server has published, with the number of the last message on each. A peer that was away is told
- * which of them it has missed, so that it cuts off only their subscribers.
+ * The channels on which this server has published, each with the sequence number of its last message. A peer that
+ * reconnects is told on which channels it missed messages, so that it disconnects only those subscribers.
  */
 import { type Item, itemOf } from './frames.ts';
 

@@ -36,7 +36,9 @@ export const weightOfKey = ({ length }: Key): number => 64 + length;
 
 const CHANGES = Buffer.from('changes');
 
-/** Encodes changes for a gateway. `server` is that gateway's name in marks; only its own marks are included. */
+/**
+ * Encodes changes for the gateway named `server`. Command ids (marks) are included only if that gateway issued them.
+ */
 export function wordsOfChanges(changes: readonly KeyChange[], server?: string): readonly Buffer[] {
   const words: Buffer[] = [CHANGES];
   for (const { key: name, events, by } of changes) {

@@ -1,11 +1,12 @@
 /**
- * The long scripts of all servers (protocol, L11): each server tells the others of its own, and kills them when it is asked to.
+ * Tracks long-running scripts across the cluster, for BUSY errors and SCRIPT KILL (protocol, L11). Each server
+ * announces its own long script, and kills it on request. The servers exchange these items:
  *
  * | item | name | value |
  * | --- | --- | --- |
  * | `long-script` | | the sender's long script, as JSON; empty if it has none |
  * | `kill` | a number | `script` or `function` |
- * | `killed` | that number | none. It is sent only if there was such a script, and no later than the acknowledgement |
+ * | `killed` | that number | empty. Sent only if a script was killed, no later than the acknowledgement of `kill` |
  *
  * A server acknowledges nothing while a script runs. So a kill waits for the next pause of the script, or for its end.
  */
@@ -22,7 +23,7 @@ export class RunningScripts {
   #own: LongScripts | undefined;
   /** The long scripts of other servers, by server name. */
   readonly #others = new Map<string, LongScript>();
-  /** The callbacks of the open kill requests, by number. A client waits for each, which bounds them. */
+  /** The callbacks of pending kill requests, by number. Each blocks a client, so their count is bounded. */
   readonly #kills = new Map<string, (isKilled: boolean) => void>();
   #number = 0;
   #cancelReview = (): void => undefined;
@@ -44,12 +45,15 @@ export class RunningScripts {
     return own !== undefined || !isAnywhere ? own : this.#others.values().next().value;
   }
 
-  /** False if `running` is certainly undefined. Every command asks this. */
+  /** Whether any server has a long script. A cheap check, since it is made for every command. */
   get areAny(): boolean {
     return this.#others.size > 0 || this.#own?.scripts[0] !== undefined;
   }
 
-  /** Kills the long scripts of this kind here, or else at the other servers. `then` is called once, perhaps before this returns. */
+  /**
+   * Kills local long scripts of this kind; if there are none, asks the other servers to kill theirs. `then` is called
+   * once, possibly synchronously.
+   */
   kill(kind: ScriptKind, then: (isKilled: boolean) => void): void {
     if (this.#own?.kill(kind) === true) return then(true);
     const number = `${(this.#number += 1)}`;
@@ -84,8 +88,8 @@ export class RunningScripts {
   }
 
   /**
-   * Tells the peers of this server's long script. No event fires if a paused script is never resumed, so this repeats
-   * when it would be overdue.
+   * Announces this server's long script to the peers. No event fires if a paused script is abandoned, so a timer
+   * repeats the announcement after the script should have resumed.
    */
   #announce(own: LongScripts): void {
     this.#cancelReview();

@@ -1,9 +1,9 @@
 /**
- * `CONFIG SET` and `CONFIG REWRITE` hold at all servers (protocol, M7 and M8).
+ * Propagates `CONFIG SET` and `CONFIG REWRITE` to all servers (protocol, M7 and M8).
  *
- * Each setting has a version, which rises when it is set at whichever server. Of two values with one version, the greater text
- * counts. A server passes on what is new to it, since the first one may die before it has told everybody. A server that starts gets
- * all values from the others, so they last until all have stopped.
+ * Each setting has a version, which is incremented whenever any server sets it. The higher version wins; on a tie, the
+ * greater value does. Every server forwards updates that are new to it, in case the originator dies before reaching
+ * everyone. A starting server gets all values from its peers, so the values last until all servers have stopped.
  */
 import { isList } from '../../common/reply.ts';
 import { decodeReply } from '../protocol/scanner.ts';

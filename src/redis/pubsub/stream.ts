@@ -1,23 +1,23 @@
 /**
- * The items for one peer, in order, until it has acknowledged them.
+ * The ordered queue of outgoing items for one peer server. Items are kept until the peer acknowledges them.
  *
  *     add ─► waiting ─► sent ─► acknowledged ─► its receipts are settled
  *               ▲         │
  *               └─ rewind ┘  the link has changed
  *
- * A stream knows neither links nor what items mean.
+ * The queue does no I/O, and does not interpret the items.
  */
 import { Deque } from '../../common/util/deque.ts';
 import { type NumberedItem, weightOf } from './frames.ts';
 import type { Receipt } from './receipt.ts';
 
 /**
- * The limit for sent but unacknowledged bytes, which one item may exceed. A link carries this much without being cut
- * off.
+ * The limit for sent but unacknowledged bytes, which a single item may exceed. It is low enough that the link never
+ * hits its output buffer limit.
  */
 const WINDOW_BYTES = 8 << 20;
 
-/** A frame is handled in one turn, and acknowledged as a whole. */
+/** The target size of a frame, which the peer handles in one event-loop turn and acknowledges as a whole. */
 const FRAME_BYTES = 1 << 20;
 
 interface Expected {
@@ -67,7 +67,7 @@ export class Stream {
     return taken;
   }
 
-  /** What is not acknowledged is sent again. */
+  /** Marks all unacknowledged items for resending. */
   rewind(): void {
     this.#sent = 0;
     this.#sentBytes = 0;

@@ -1,12 +1,12 @@
 /**
- * Subscribers, and everything that they receive without asking: messages of channels, changes of keys and,
- * after MONITOR, the commands of other clients.
+ * Everything that is pushed to clients: pub/sub messages, keyspace notifications, cache invalidations and MONITOR
+ * output.
  *
  *     every command ─► notice ─► clients that track                 SUBSCRIBE, PUBLISH, PUBSUB, MONITOR … ─► take
  *     every change  ─► changed ─► keyspace notifications, and clients that cache what they read (`tracking.ts`)
  *
- * Each dispatcher has one. Subscriptions and messages concern all servers, so they go through `pubsub/pubsub.ts`. Changes need
- * only be reported while `wantsChanges` is true.
+ * Each dispatcher has one `Subscribers` object. Subscriptions and messages are cluster-wide, so they go through
+ * `pubsub/pubsub.ts`. Key changes need to be reported only while `wantsChanges` is true.
  */
 import { isSwap } from '../keyspace/database-map.ts';
 import { mayHear } from '../users/permission.ts';
@@ -80,7 +80,7 @@ interface SubscribersDeps {
   readonly pubsub: PubSub;
   /** This process's `notify-keyspace-events`; undefined if it is not set. */
   readonly wantedEvents: () => string | undefined;
-  /** Whether nobody may get messages yet. Subscribers that would miss one are cut off. */
+  /** Whether delivery is suspended, as logins cannot be checked yet. A subscriber that misses a message is cut off. */
   readonly isWithheld?: () => boolean;
   readonly after: Clock['after'];
 }
@@ -143,7 +143,7 @@ export class Subscribers implements SubscriberSet {
 
   /** Called for every command before it runs. Returns an error if this client may not send the command now. */
   notice(client: Spectator, spec: CommandSpec): Failure | undefined {
-    // A client that resets itself is not shown its own RESET any more.
+    // Forget the client first, so that a monitor does not see its own RESET.
     if (spec.name === 'reset') this.forget(client);
     if (client.subscriptions > 0 && client.protocol === 2 && !SAID_BY_LISTENERS.has(spec.name))
       return echoing(
@@ -182,8 +182,8 @@ export class Subscribers implements SubscriberSet {
   }
 
   /**
-   * Completes the owner's reply to a transaction. `answer` runs the other commands without keys. To be called before EXEC is
-   * answered or deferred.
+   * Returns the function that completes a transaction's reply and publishes its messages. `answer` runs the keyless
+   * commands other than PUBLISH. Call this before EXEC is answered or deferred.
    */
   finishOf(
     client: Spectator,
@@ -203,7 +203,7 @@ export class Subscribers implements SubscriberSet {
     };
   }
 
-  /** The client's next answer waits until all servers that can be reached have what they were told so far. */
+  /** Delays the client's next reply until all reachable servers have acknowledged everything sent so far. */
   confirm(client: Spectator): void {
     const receipt = this.#deps.pubsub.mesh.confirm();
     if (!receipt.isDone) receipt.whenDone(client.withhold(0));
@@ -229,7 +229,7 @@ export class Subscribers implements SubscriberSet {
     return clients.length;
   }
 
-  /** Sends a message to the clients of this dispatcher, and returns to how many. */
+  /** Sends a message to this dispatcher's subscribers, and returns the number of deliveries. */
   deliver(message: Message, literalMin = 0): number {
     if (this.#deps.isWithheld?.() !== true) return this.#channels.deliver(message, literalMin);
     this.cutOff({ kind: message.isShard ? 'shard' : 'channel', name: message.channel.toString('latin1') });
@@ -377,7 +377,7 @@ export class Subscribers implements SubscriberSet {
   }
 }
 
-/** Whether the command subscribes to key changes. If so, changes must be flowing before it is answered. */
+/** Whether the command subscribes to key changes. If so, change reporting must be on before it is answered. */
 export function asksForChanges({ name }: CommandSpec, args: readonly Buffer[]): boolean {
   if (name === 'client') return isWord(args[1] ?? EMPTY, 'tracking') && isWord(args[2] ?? EMPTY, 'on');
   const kind = name === 'subscribe' || name === 'psubscribe' ? JOINING[name] : undefined;

@@ -1,6 +1,7 @@
 /**
- * PUBLISH inside MULTI. It runs at the server with the client's connection, when the owner has done the rest. But a script
- * publishes at the owner, so each PUBLISH in front of a script must go there, too.
+ * PUBLISH inside MULTI. It normally runs on the client's server, after the partition owner has run the commands on
+ * keys. Scripts, however, publish from the owner. So to keep messages in order, a PUBLISH that precedes a script must
+ * also run at the owner.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { invariant } from '../../common/invariant.ts';
@@ -12,7 +13,7 @@ import { isOnKeys, type Queued, type Step } from '../session/transactions/transa
 
 const EVAL = Buffer.from('EVAL');
 
-/** A command that an owner of any version runs, and that publishes there. */
+/** A script that runs its arguments as a command. Owners of every version support this way of publishing. */
 const AT_OWNER = [EVAL, Buffer.from('return redis.call(unpack(ARGV))'), Buffer.from('0')];
 
 export const isPublish = ({ name }: CommandSpec): boolean => name === 'publish' || name === 'spublish';

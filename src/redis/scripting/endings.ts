@@ -1,4 +1,4 @@
-/** What becomes of a script's writes when it ends, and what its client hears then (protocol, L2 and L3). */
+/** Decides whether a finished script's writes are kept, and which reply its client gets (protocol, L2 and L3). */
 import type { ScriptErrors } from '../../common/script-errors.ts';
 import { faults, isUncertain, refusalIn, saysNothingWasDone } from '../../common/fault.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
@@ -13,9 +13,9 @@ export const isKept = (ending: Ending, errors: ScriptErrors | undefined): boolea
   ending.cause === 'return' || (errors === 'keep' && hasOwnError(ending));
 
 /**
- * Prefixes `ERR` to a script's error whose code is reserved for servers: one that asks for a retry, or reports an
- * unknown outcome. `hasKeptWrites`: the script failed but its writes stay, so the code must not claim that nothing was
- * done either.
+ * Prefixes `ERR` to a script's error if its code is reserved for servers, because it asks for a retry or reports an
+ * unknown outcome. With `hasKeptWrites` (the script failed, but its writes are kept), codes that promise that nothing
+ * was done are prefixed too.
  */
 export function inOwnWords(reply: Reply, hasKeptWrites: boolean): Reply {
   if (!(reply instanceof Failure)) return reply;

@@ -1,6 +1,6 @@
 /**
- * The libraries of functions that a server knows, by their texts. All servers have the same (protocol, L9): the coordination
- * server changes them, and tells the others the texts.
+ * The function libraries, which are the same on all servers (protocol, L9). The coordination server applies each
+ * change, and sends the libraries' source code to the other servers.
  *
  *     FUNCTION LOAD text ─► changedLibraries, at the coordinator ─► texts ─► librariesFrom, at every server ─► FCALL
  *
@@ -25,7 +25,7 @@ export type LibrariesChange =
   | { readonly kind: 'flush' }
   | { readonly kind: 'restore'; readonly texts: readonly string[]; readonly policy: Policy };
 
-/** What becomes of the libraries that are there when others are restored. */
+/** How FUNCTION RESTORE treats existing libraries. */
 export type Policy = 'append' | 'replace' | 'flush';
 
 /**
@@ -35,7 +35,7 @@ export type Policy = 'append' | 'replace' | 'flush';
 export const LIBRARIES_BYTES_MAX = 8 << 20;
 const FUNCTIONS_MAX = 100_000;
 
-/** Each change stores and sends all libraries, so the time to load them one by one grows with the square of their number. */
+/** Limited because each change stores and sends all libraries, so loading them one by one takes quadratic time. */
 const LIBRARIES_MAX = 1_000;
 
 const tooLong = new Failure(`ERR all libraries together can have at most ${LIBRARIES_BYTES_MAX} bytes`);
@@ -125,7 +125,7 @@ function loaded(libraries: Libraries, text: string, isReplacing: boolean): Libra
   const name = libraryNameIn(text);
   if (name instanceof Failure) return name;
   if (!isReplacing && libraries.all.has(name)) return echoing(`ERR Library '${name}' already exists`);
-  // Applications reload their libraries at every start. That is no change, so no other server needs to hear of it.
+  // Applications reload their libraries at every start. Identical code is not a change, and is not propagated.
   if (libraries.all.get(name)?.text === text) return libraries;
   const functions = functionsIn(codeOf(text));
   if (functions instanceof Failure) return functions;

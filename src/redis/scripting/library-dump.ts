@@ -1,5 +1,5 @@
 /**
- * What FUNCTION DUMP gives and FUNCTION RESTORE takes, as Redis 7.0 does:
+ * The payload of FUNCTION DUMP and FUNCTION RESTORE, in the format of Redis 7.0:
  *
  *     u8 245 │ the text of a library, as a string of a dump      for each library
  *     u16 version of the format │ CRC-64 of all before it        the lowest byte first

@@ -1,8 +1,8 @@
 /**
- * Scripts that run for longer than `busy-reply-threshold` (protocol, L11). No socket is read while a script runs, so such a script
- * is undone, and begins again after a pause in which its slave hears `SCRIPT KILL`.
+ * Makes scripts killable once they exceed `busy-reply-threshold` (protocol, L11). No socket is read while a script
+ * runs. So a long script is rolled back, and restarted after a pause in which the slave can receive `SCRIPT KILL`.
  *
- *     a run ─► its time is over ─► undone ─► a pause ─┬─► the next run, with three times as long, up to the limit (L4)
+ *     a run ─► its time is over ─► undone ─► a pause ─┬─► the next run, three times as long, up to the limit (L4)
  *                                                     └─► killed: the next run ends before it begins
  *
  * A command is identified by its array of arguments, which stays the same object at a slave. A transaction restarts as
@@ -13,7 +13,7 @@ import { BUSY_THRESHOLD_MS, BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 
 export type ScriptKind = 'script' | 'function';
 
-/** A script that has passed the threshold, as clients hear of it. */
+/** What clients can see of a script that has exceeded the threshold. */
 export interface LongScript {
   readonly kind: ScriptKind;
   /** A script's digest, or a function's name. */
@@ -64,18 +64,18 @@ interface Interrupted {
 }
 
 /**
- * The factor by which each run is longer than the last. All undone runs together take at most 1.5 times the last of
- * them.
+ * The factor by which each run's time budget grows. So all aborted runs together take at most 1.5 times as long as the
+ * longest aborted run.
  */
 const GROWTH = 3;
 
 /**
- * The limit on elapsed time for all runs after the first. On a busy machine their processor time could take longer than
- * others wait for a busy slave, and the partition would fail over (B2).
+ * The limit on elapsed time for all reruns together. Budgets count CPU time, so on a loaded host the reruns could
+ * outlast the grace period for a busy slave, and trigger a failover (B2).
  */
 const RERUNS_MS_MAX = 0.75 * BUSY_WAIT_MS_MAX;
 
-/** A pause is as long as the run before it, within these bounds. A client needs some of it to connect, log in and kill. */
+/** A pause lasts as long as the preceding run, within these bounds. It must let a client connect, log in and kill. */
 const PAUSE = { msMin: 100, msMax: 500 };
 
 /** If a command has not run again this long after its pause, it was refused or has gone to another owner. */
@@ -86,7 +86,7 @@ const NONE: readonly LongScript[] = [];
 export class LongScripts {
   /** `busy-reply-threshold`. 0: no script is interrupted. */
   thresholdMs = BUSY_THRESHOLD_MS;
-  /** Called when `scripts` has changed, other than by the time that passes. */
+  /** Called when `scripts` changes, except when an entry merely expires. */
   onChange: () => void = () => undefined;
   readonly #clock: () => number;
   readonly #commands = new WeakMap<readonly Buffer[], Interrupted>();
@@ -105,7 +105,7 @@ export class LongScripts {
     return this.#open.size === 0 ? NONE : this.#waiting.map(({ script }) => script);
   }
 
-  /** How long commands still wait before they are evaluated. */
+  /** The time left in the current pause, during which no command is evaluated. */
   get pauseLeftMs(): number {
     return this.#open.size === 0 ? 0 : this.#longestPauseMs();
   }
@@ -127,7 +127,7 @@ export class LongScripts {
     this.#place = 0;
   }
 
-  /** When the present command must end, by the clock. Undefined unless it has been interrupted. */
+  /** The deadline of the current command. Undefined unless it has been interrupted before. */
   get deadline(): number | undefined {
     return this.#command && this.#commands.get(this.#command)?.deadline;
   }
@@ -138,7 +138,7 @@ export class LongScripts {
     this.#command = undefined;
   }
 
-  /** A script of the command begins. Returns the processor time for this run of it, which is at most `limitMs`. */
+  /** Called when one of the command's scripts starts. Returns its CPU time budget, which is at most `limitMs`. */
   begin(limitMs: number): number | 'killed' {
     if (this.#command === undefined) return limitMs;
     this.#place += 1;
@@ -152,8 +152,9 @@ export class LongScripts {
   }
 
   /**
-   * The command has been undone, and waits. Work that takes the default threshold here takes a fraction of it in Redis, where it
-   * causes no errors. So other clients get BUSY only if the threshold has been lowered.
+   * Starts the pause after the current command was rolled back. Other clients get BUSY only if the threshold was set
+   * below its default: Redis runs scripts much faster, so a script that reaches the default here causes no errors
+   * there.
    */
   pause({ script, runMs }: Interruption, isAtOwner: boolean): void {
     const command = this.#command ?? [];

@@ -16,7 +16,7 @@ export function hasNoWrites(args: readonly Buffer[], { book, libraries }: KnownS
   const text = args[1] ?? EMPTY;
   if (name !== undefined) return isFlagged(libraries.functionNamed(name));
   if (sha !== undefined) return isFlagged(book.scriptNamed(sha));
-  // Flags stand in a first line that begins like this, so other texts need not be compiled.
+  // Flags can be declared only in a `#!` line, so other scripts need not be compiled.
   const script = text.toString('latin1', 0, 2) === '#!' ? compile(text) : undefined;
   return !(script instanceof Failure) && isFlagged(script);
 }

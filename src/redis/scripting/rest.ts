@@ -1,8 +1,8 @@
 /**
- * A throttle: slow commands run in slices, with a short rest between them (protocol, B2). In the rest a server reads its
- * sockets: it renews its leases, commits what it has evaluated, and hears of other clients.
+ * Time slicing for slow commands: after each slice, the server takes a short "rest" (protocol, B2). During the rest it
+ * does I/O, so that it can renew its leases, commit evaluated writes, and receive other clients' commands.
  *
- *     slow commands ─► a slice is used up ─► no command begins for a moment ─► those who waited, the last one last
+ *     slow commands ─► a slice is used up ─► no command begins for a moment ─► the waiting clients resume
  */
 
 /**
@@ -56,8 +56,8 @@ export class Rest {
 }
 
 /**
- * Empties the set of those waiting for a rest to end, and returns them with the first moved to the back. The first
- * usually sent the slow command and has more, so it would otherwise starve the others.
+ * Removes and returns all waiting clients, with the first moved to the back. The first client usually sent the slow
+ * command and has more queued, so it would otherwise starve the others.
  */
 export function takeInTurn<T>(waiting: Set<T>): readonly T[] {
   const all = [...waiting];

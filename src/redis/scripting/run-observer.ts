@@ -1,4 +1,4 @@
-/** Hears of the commands that one run of a script calls. */
+/** The interface for observing the commands that one run of a script calls. */
 import type { Failure, Reply } from '../../common/reply.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import type { Denial } from '../users/permission.ts';
@@ -16,6 +16,6 @@ export interface RunObserver {
   denied(denial: Denial): void;
   /** A command is not run, for whatever reason. `args` is empty if no command has that name. */
   refused(args: readonly Buffer[], refusal: Failure): void;
-  /** The script has returned this, or failed with it. */
+  /** Called with the script's result or error when it ends. */
   ended(reply: Reply): void;
 }

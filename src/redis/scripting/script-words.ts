@@ -1,6 +1,5 @@
 /**
- * What a script is called with: `EVAL text count key … arg …`, or `EVALSHA name …`, and a function: `FCALL name count …`. Each
- * has a form with `_RO` for those that only read.
+ * Parses the arguments of `EVAL script numkeys key … arg …`, `EVALSHA`, `FCALL`, and their read-only `_RO` variants.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure } from '../../common/reply.ts';
@@ -41,14 +40,14 @@ function wordsIn(args: readonly Buffer[], noNumber: Failure): ScriptWords | Fail
 export const isReadOnly = ([name = EMPTY]: readonly Buffer[]): boolean =>
   isWord(name, 'eval_ro') || isWord(name, 'evalsha_ro') || isWord(name, 'fcall_ro');
 
-/** `EVALSHA` and `EVALSHA_RO`: the name of the script that is called. Undefined if its text is there instead. */
+/** The SHA1 argument of `EVALSHA` or `EVALSHA_RO`; undefined for other commands. */
 export const shaIn = ([name = EMPTY, sha]: readonly Buffer[]): string | undefined =>
   isWord(name, 'evalsha') || isWord(name, 'evalsha_ro') ? textOf(sha).toLowerCase() : undefined;
 
 const EVAL = Buffer.from('EVAL');
 const EVAL_RO = Buffer.from('EVAL_RO');
 
-/** `EVALSHA name …` with the script's text in the place of its name. */
+/** Rewrites an `EVALSHA` as the equivalent `EVAL`, given the script's source. */
 export const withText = (args: readonly Buffer[], text: Buffer): readonly Buffer[] => [
   isReadOnly(args) ? EVAL_RO : EVAL,
   text,

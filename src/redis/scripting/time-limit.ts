@@ -1,6 +1,6 @@
 /**
- * The time limit of scripts and transactions (protocol, L4). It counts processor time, so that the same script fits on an idle
- * machine and on a busy one.
+ * The time limit of scripts and transactions (protocol, L4). It counts processor time, so that whether a script
+ * finishes does not depend on the host's load.
  *
  * Reading the processor time costs a system call, and it never advances faster than the clock. So it is read only when
  * the limit may have been reached.

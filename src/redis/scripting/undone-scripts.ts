@@ -1,4 +1,7 @@
-/** Scripts that an error has undone after they had written (protocol, L2). Redis keeps such writes, so operators are told. */
+/**
+ * Counts and logs scripts whose writes were rolled back after an error (protocol, L2). Operators are warned because
+ * Redis would have kept those writes.
+ */
 
 /**
  * The minimum interval between warnings, since an application that relies on Redis' behaviour triggers them all the
@@ -18,7 +21,7 @@ export class UndoneScripts {
     this.#warn = warn;
   }
 
-  /** `what` names the script. Its error is left out, since that may show values. */
+  /** Records a rolled-back script, named by `what`. Its error is not logged, since it may contain user data. */
   note(what: string): void {
     this.count += 1;
     const now = this.#clock();

@@ -1,6 +1,6 @@
 /**
- * A master, a replica and a Sentinel as `SENTINEL` describes them: the fields of Redis 7.0 in its order. Nobody is pinged from
- * here, so times are 0 and settings the defaults of Redis.
+ * The descriptions of a master, a replica and a Sentinel in `SENTINEL` replies, with the fields and order of Redis 7.0.
+ * This Sentinel sends no pings, so all times are 0, and settings show Redis' defaults.
  */
 import { type Address, formatAddress } from '../../common/address.ts';
 import { Pairs, type Reply } from '../../common/reply.ts';

@@ -1,8 +1,9 @@
 /**
  * The events that a Sentinel publishes when the topology changes, in the words of Redis.
  *
- * Libraries listen for different ones. Jedis, go-redis, ioredis and StackExchange.Redis follow `+switch-master`. Lettuce also
- * follows those about replicas. node-redis does not hear `+switch-master` at all, so one about a replica always comes after it.
+ * Client libraries listen for different events. Jedis, go-redis, ioredis and StackExchange.Redis follow
+ * `+switch-master`. Lettuce also follows replica events. node-redis does not receive `+switch-master` at all, so that
+ * event is always followed by a replica event.
  */
 import { type Address, formatAddress } from '../../common/address.ts';
 import { nodeIdOfGateway } from '../commands/cluster/node-id.ts';
@@ -10,7 +11,7 @@ import type { Instance, Topology } from './topology.ts';
 
 export type Event = readonly [channel: string, text: string];
 
-/** `name`: what clients call the master. */
+/** The events for a topology change. `name` is the master name that clients use. */
 export function eventsBetween(before: Topology, after: Topology, name: string): readonly Event[] {
   const about = (what: string): string => `${what} @ ${name} ${wordsOf(after.master)}`;
   const ofOthers = isSame(before.master, after.master)

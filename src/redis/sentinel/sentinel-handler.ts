@@ -1,10 +1,10 @@
 /**
- * Takes the commands at the Sentinel port: those that a Sentinel of Redis has for its clients, and no others. It has its own
- * log-in and its own channels, so nothing of the application can be reached from here.
+ * Handles the Sentinel port, which accepts only the client commands of Redis Sentinel. The port has its own login and
+ * pub/sub channels, so it gives no access to application data.
  *
- * A Sentinel that is not sure of the master must not name one. A failover is short, so questions wait for its end. After that
- * time, a Sentinel that hears no leader hangs up on those who ask or listen. That is the only answer after which every library
- * asks the next Sentinel: some give up after a null, and others after an error.
+ * A Sentinel must not name a master unless it is sure. Failovers are short, so queries first wait for the failover to
+ * end. If the Sentinel still has no contact with the cluster's leader, it disconnects its querying and subscribed
+ * clients. Only a disconnect makes every library try the next Sentinel: some give up on a null, and others on an error.
  */
 import { Failure, OK, Pairs, type Reply } from '../../common/reply.ts';
 import { checkCommand } from '../commands/check.ts';
@@ -65,7 +65,7 @@ const onlyOwnClient = new Failure(
 
 const tooMany = new Failure(`LIMIT a Sentinel takes at most ${SUBSCRIPTIONS_MAX} subscriptions of a client`);
 
-/** What becomes of a question about the master. */
+/** How to handle a query about the master. */
 type Verdict = 'answer' | 'wait' | 'hang-up';
 
 const failoverNeedsPassword = new Failure(
@@ -75,7 +75,7 @@ const failoverNeedsPassword = new Failure(
 export interface SentinelHandlerOptions extends Omit<SentinelOptions, 'publish'> {
   /** The accounts of the Sentinel port, separate from those of the data port. */
   readonly accounts: Accounts;
-  /** What INFO says of the process. `commands`: how many were taken here. */
+  /** The process' INFO sections. `commands` is the number of commands received on this port. */
   readonly info: (commands: number) => readonly InfoSection[];
   readonly warn: (text: string) => void;
   /** Whether a logged-in client may force a failover. By default, all may. */
@@ -204,7 +204,7 @@ export class SentinelHandler {
     return this.#subscribers.notice(connection, spec);
   }
 
-  /** Whether the command gets no answer now, because the master is not known. */
+  /** Holds the command back, or disconnects its client, if the master is unknown. Returns true in either case. */
   #isHeld(connection: Connection, spec: CommandSpec): boolean {
     const isQuestion = spec.name === 'sentinel' && !ABOUT_ITSELF.has(connection.lastCommand);
     if (!isQuestion && !isSubscribe(spec)) return false;
@@ -217,7 +217,7 @@ export class SentinelHandler {
     return true;
   }
 
-  /** Whether the command is a `SENTINEL FAILOVER` that is carried out. */
+  /** Handles `SENTINEL FAILOVER`, if this server supports it. Returns whether the command was handled. */
   #failsOver(connection: Connection, [, , name]: readonly Buffer[]): boolean {
     const { failover, mayFailOver } = this.#options;
     if (connection.lastCommand !== 'sentinel|failover' || failover === undefined) return false;

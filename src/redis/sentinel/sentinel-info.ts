@@ -12,7 +12,7 @@ interface SentinelFacts {
   readonly topology: Topology | undefined;
 }
 
-/** `common`: the sections that every server has. */
+/** Builds the Sentinel's INFO from `common`, the sections that every server has. */
 export function sentinelInfo(common: readonly InfoSection[], facts: SentinelFacts): readonly InfoSection[] {
   const kept = common
     .filter(([title]) => KEPT.has(title))

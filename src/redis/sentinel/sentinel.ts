@@ -1,5 +1,5 @@
 /**
- * A Sentinel: how most client libraries find the master, and hear that it has changed.
+ * Emulates Redis Sentinel, which most client libraries use to find the master and to learn of failovers.
  *
  *     SENTINEL GET-MASTER-ADDR-BY-NAME mymaster ─► the master of the topology
  *     the topology changes ─► +switch-master mymaster …, and other events
@@ -7,8 +7,8 @@
  * This Sentinel decides no failover, and does not know where the topology comes from. It answers at a gateway's port,
  * or at a port of its own (`sentinel-handler.ts`).
  *
- * Applications have their own names for the master, and any name is accepted. But listeners compare the name in an
- * event with theirs, so the names that clients ask for are remembered.
+ * Applications choose their own master name, so any name is accepted. Subscribers ignore events that carry a different
+ * name, so the requested names are remembered, and events are published for each.
  */
 import { type Address, hostIn, plainHost } from '../../common/address.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -30,8 +30,8 @@ const ASKED_MAX = 64;
 const NAME = /^[^\0- ]{1,128}$/;
 
 /**
- * How long events lag behind replies in naming a new master. ioredis with `failoverDetector` gives up for good if it
- * hears of a switch while it is asking for the master, and at the end of a failover everybody is asking.
+ * The delay before topology events are published. ioredis with `failoverDetector` fails permanently if it gets a switch
+ * event while it is querying the master, and right after a failover all clients are querying.
  */
 const EVENTS_AFTER_MS = 200;
 
@@ -50,7 +50,7 @@ export interface SentinelOptions {
   readonly clock: Clock;
   /** The configured master names. */
   readonly names: readonly string[];
-  /** Undefined while what this server knows may be outdated. */
+  /** Returns the current topology, or undefined if this server's knowledge may be outdated. */
   readonly topology: () => Topology | undefined;
   /** Publishes an event to the clients of this port only. */
   readonly publish: (event: { readonly channel: Buffer; readonly payload: Buffer }) => void;
@@ -118,7 +118,7 @@ export class Sentinel {
     };
   }
 
-  /** Whether the master may have this name. If so, events carry it from now on. */
+  /** Whether this is a valid master name. If so, it is remembered, and future events are published for it. */
   takesName(name: string): boolean {
     if (!NAME.test(name)) return false;
     this.#asked.delete(name);

@@ -1,6 +1,6 @@
 /**
- * What a Sentinel tells clients of the cluster, and how that follows from the view. It depends on nothing that only one server
- * remembers, so all Sentinels with the same view name the same master.
+ * The topology that a Sentinel reports to clients. It is derived only from the cluster's shared metadata (the "view"),
+ * so all Sentinels with the same view name the same master.
  */
 import type { Address } from '../../common/address.ts';
 import { partition, type SlaveId } from '../../common/ids.ts';
@@ -18,7 +18,7 @@ export interface Topology {
   readonly sentinels: readonly Address[];
   /** Rises with every failover. */
   readonly epoch: number;
-  /** The master is on this machine, which may have several addresses. Each client is told the one that it has dialled. */
+  /** Set if the master is on this host, which may have several addresses. Each client gets the address that it used. */
   readonly isHostDialled?: boolean;
 }
 

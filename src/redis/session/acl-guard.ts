@@ -1,6 +1,6 @@
 /**
- * The ACL check: decides in the dispatcher whether a client may do what it asks for, and makes it wait if its
- * machine has tried too many wrong passwords. The rules are in `redis/users`.
+ * The dispatcher's ACL check: decides whether a client may run a command, and delays logins from a host that has tried
+ * too many wrong passwords. The ACL rules are in `redis/users`.
  */
 import { piazzaSubcommandOf } from '../commands/piazza/subcommands.ts';
 import type { Accounts } from '../users/accounts.ts';
@@ -49,7 +49,7 @@ export class AclGuard {
   readonly #dataset: DatasetState;
   readonly #clock: Clock;
   readonly #server: Server;
-  /** Connections whose next log-in has waited, or is waiting. */
+  /** Connections whose pending login has already been delayed, so that it is not delayed again when it is retried. */
   readonly #braked = new Set<Session>();
 
   constructor(accounts: Accounts, dataset: DatasetState, clock: Clock, server: Server) {
@@ -59,7 +59,7 @@ export class AclGuard {
     this.#server = server;
   }
 
-  /** Whether the command is a log-in that has to wait. If so, it is held back. */
+  /** Delays the command if it is a login from a host with too many failed logins. Returns whether it was delayed. */
   brakes(
     { connection, transaction }: Pick<GuardedClient, 'connection'> & Partial<GuardedClient>,
     spec: CommandSpec,
@@ -131,7 +131,7 @@ export class AclGuard {
     return selected instanceof Failure ? before : selected;
   }
 
-  /** Like `denialOf`, but also refuses commands that no client may run during loading or a move. */
+  /** Like `denialOf`, but also refuses commands that no client may run while data is loading or being migrated. */
   refusalOf(
     client: GuardedClient,
     spec: CommandSpec,
@@ -148,7 +148,10 @@ export class AclGuard {
     return move !== undefined && flags.includes('write') ? readOnlyDuring(move) : undefined;
   }
 
-  /** A queued command that the user may no longer run will fail alone, as in Redis. Any other refusal spoils the transaction. */
+  /**
+   * Rechecks a transaction's queued commands. As in Redis, a command that the user may no longer run fails
+   * individually. Any other refusal aborts the whole transaction.
+   */
   reviewQueued(client: GuardedClient): void {
     const { transaction } = client;
     const isRefused = ({ spec, args, database = 0 }: Queued): boolean =>
@@ -169,7 +172,7 @@ export class AclGuard {
   refusalOfOurs(client: GuardedClient, word: Buffer, args: readonly Buffer[]): Failure | undefined {
     const { user } = client.connection;
     const isFree = user?.mayDoAll === true && !this.#dataset.isLoading && this.#dataset.move === undefined;
-    // Whether a greeting does come from a server is checked where it is handled.
+    // Server handshakes are let through here; their handler verifies that the sender is a server.
     if (isFree || piazzaSubcommandOf(word)?.isGreeting === true) return undefined;
     if (user === undefined) return this.#accounts.whyNobody();
     const carried = carriedBy(word, args);

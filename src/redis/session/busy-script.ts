@@ -1,4 +1,4 @@
-/** What clients hear while a script has run for longer than `busy-reply-threshold`, and how they kill it (protocol, L11). */
+/** BUSY errors and the KILL subcommands, for scripts that run longer than `busy-reply-threshold` (protocol, L11). */
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { type CommandSpec, nameOf, specIn } from '../commands/registry.ts';
@@ -29,7 +29,7 @@ const busy: Readonly<Record<ScriptKind, Failure>> = {
   ),
 };
 
-/** In a ring, a script keeps only its own slave busy. */
+/** The long-running script that makes this server busy. Scripts on other servers count only in standalone mode. */
 const runningScriptOf = ({ pubsub, standalone }: BusyDeps): LongScript | undefined =>
   pubsub.scripts.running(standalone !== undefined);
 
@@ -65,7 +65,7 @@ export function answerAboutScript(
   deps: BusyDeps,
 ): boolean {
   const { scripts } = deps.pubsub;
-  // The server would wait for the script before it stops.
+  // Kill the running script, or shutdown would wait for it to finish.
   if (spec.name === 'shutdown' && isAbrupt(args)) scripts.killOwn();
   const name = nameOf(spec, args);
   const kind = KILLS.get(name);

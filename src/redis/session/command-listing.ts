@@ -27,7 +27,10 @@ type Specs = readonly CommandSpec[];
 export const command: SessionCommand = (args, _, { accounts }) =>
   listCommands(args, commands, accounts.names);
 
-/** `ofPort`: the commands of this port. As in Redis, a renamed one is found by its new name, and listed with its real one. */
+/**
+ * Answers COMMAND, given the commands available on this port (`ofPort`). As in Redis, a renamed command is looked up by
+ * its new name, but listed under its real name.
+ */
 export function listCommands(args: readonly Buffer[], ofPort: Specs, names = REAL_NAMES): Reply {
   const known = ofPort.filter(({ name }) => !names.isDisabled(name));
   const named = (): readonly Buffer[] => args.slice(2).map((name) => realNameOf(name, names));
@@ -92,7 +95,7 @@ export const description = (spec: Listed): Reply => [
   (spec.subcommands ?? []).map(description),
 ];
 
-/** The first key, the last one and the step between them, for older clients: only keys with a fixed place. */
+/** The legacy first key, last key and step fields. They cover only keys at fixed positions. */
 function rangeOf(keys: readonly KeySearch[]): readonly number[] {
   const fixed = keys.filter(({ word, from, isCounted }) => word === undefined && from > 0 && !isCounted);
   const first = fixed[0];
@@ -172,7 +175,7 @@ function filterOf(options: readonly Buffer[]): ((spec: CommandSpec) => boolean) 
 
 const badCount = new Failure('ERR Invalid arguments specified for command');
 
-/** Whether the command says that it has more keys than follow, or gives no number. */
+/** Whether the `numkeys` argument is invalid, or exceeds the number of keys that follow. */
 function hasWrongCount({ isCounted, from, step }: KeySearch, args: readonly Buffer[]): boolean {
   if (!isCounted) return false;
   const count = Number(integerOf(args[from] ?? EMPTY));

@@ -1,4 +1,4 @@
-/** CONFIG REWRITE at a server that has a file. The client's later commands wait until the files of all machines are written. */
+/** CONFIG REWRITE on a server with a config file. The client waits until every server has rewritten its file. */
 import { EMPTY } from '../../common/util/empty.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { deferring, type OtherClients } from './client/other-clients.ts';

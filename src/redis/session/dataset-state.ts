@@ -1,4 +1,7 @@
-/** Whether the cluster's data is being loaded from a dump, or moved, as far as this process has heard. Both restrict clients. */
+/**
+ * This process' view of whether the cluster is loading a dump, or migrating data from or to another server (a "move").
+ * Both restrict what clients may do.
+ */
 import { type DumpLoad, isLoading } from '../../common/dump-load.ts';
 import { isUnderWay, type Move } from '../../common/move.ts';
 
@@ -9,7 +12,7 @@ export class DatasetState {
   onDump = (): void => undefined;
   /** The move that is under way. Clients may not write during one. */
   move: Move | undefined;
-  /** This machine has found a dump, and the cluster has not decided on it yet. */
+  /** Whether this server has found a dump file, and the cluster has not yet decided whether to load it. */
   isDumpPending = false;
 
   learn({ dump, move }: { readonly dump?: DumpLoad | undefined; readonly move?: Move | undefined }): void {

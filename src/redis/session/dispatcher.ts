@@ -235,8 +235,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   }
 
   /**
-   * Reserves a place for the messages of a script without keys. Call this before the script is answered, and the
-   * returned function afterwards to publish them.
+   * Reserves a position in the client's publish order for the pub/sub messages of a keyless script. Call this before
+   * the script is answered, and call the returned function afterwards to publish the messages.
    */
   reserveMessages(id: number, messages: readonly Message[]): () => void {
     return this.subscribers.publishers.reserveFor(this.#clients.get(id)?.connection, messages);
@@ -394,7 +394,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     return this.#holds(client, spec, args);
   }
 
-  /** Whether the command must wait. It is held back then. */
+  /** Holds the command back if it must wait. Returns whether it was held back. */
   #holds(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
     const { connection, transaction } = client;
     if (awaitsEarlierCommands(client, { spec, args }, this.#options.clock)) return true;
@@ -418,7 +418,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
       case 'server':
       case 'cluster':
       case 'connection':
-      // `transaction.concerns` is true for all of these, so the transaction has already taken them.
+      // Unreachable: `#run` has already passed every command of this kind to the transaction.
       case 'transaction':
         return this.#settle(client, { spec, args });
     }
@@ -444,7 +444,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   }
 
   /**
-   * Runs a command that needs no key. Changes of users and libraries go to the role, which brings them to all servers.
+   * Runs a keyless command. Changes to users and function libraries go to the role, which propagates them to all
+   * servers.
    */
   #settle(client: C, { spec, args }: Queued): void {
     if (answerAboutScript(client.connection, { spec, args }, this)) return;

@@ -73,7 +73,7 @@ const describedRun = ({ name, command, ranMs }: LongScript): Reply =>
     ['duration_ms', Math.round(ranMs)],
   ]);
 
-/** `running`: a function that has passed `busy-reply-threshold`. */
+/** The reply to FUNCTION STATS. `running` is the function, if any, that has exceeded `busy-reply-threshold`. */
 export const statsOf = ({ all, functionCount }: Libraries, running?: LongScript): Reply =>
   new Pairs([
     ['running_script', running && describedRun(running)],
@@ -105,7 +105,7 @@ export interface LibrariesOrder {
   readonly reply: Reply;
 }
 
-/** What `FUNCTION LOAD`, `DELETE`, `FLUSH` or `RESTORE` asks for. */
+/** Parses `FUNCTION LOAD`, `DELETE`, `FLUSH` or `RESTORE` into a change request. */
 export function librariesOrderIn([, word = EMPTY, ...more]: readonly Buffer[]): LibrariesOrder | Failure {
   const [first = EMPTY] = more;
   if (isWord(word, 'load')) return loadIn(more);

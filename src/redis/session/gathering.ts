@@ -1,8 +1,8 @@
 /**
- * Gathers long answers, which come in parts: at a gateway from a slave, and at a slave from its own data.
+ * Assembles a large reply that is fetched in parts: by a gateway from a slave, or by a slave from its own data.
  *
- *     part from 0 ─► room for all ─► part from 4,096 ─► … ─► the client's answer
- *                                       └── an error, or too much memory: that is the answer
+ *     part from 0 ─► reserve memory ─► part from 4,096 ─► … ─► the client's answer
+ *                                         └── an error, or the memory limit: the client gets an error
  */
 import { OR_LESS, scaledToMemory } from '../../common/memory-limit.ts';
 import { fault } from '../../common/fault.ts';
@@ -20,7 +20,7 @@ const tooLarge = fault(
 
 /** A part of an answer. */
 export interface ListPart<List = Buffer> {
-  /** The element with which the next part begins, and how many there are in all. */
+  /** The index of the next part's first element. `total` is the number of elements in the whole reply. */
   readonly next: number;
   readonly total: number;
   /** The part's elements. As a Buffer, they are encoded in the client's version of RESP. */

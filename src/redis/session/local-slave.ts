@@ -1,4 +1,7 @@
-/** What a gateway needs from the slave in its own process to hand it commands without a connection (`gateway/direct/direct.ts`). */
+/**
+ * The interface through which a gateway passes commands to the slave in the same process, without a socket
+ * (`gateway/direct/direct.ts`).
+ */
 import type { KeyChange } from '../../common/key-change.ts';
 import type { Mark } from '../../common/mark.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -12,9 +15,9 @@ import type { User } from '../users/rights.ts';
 import type { CommandFigures } from './info/command-figures.ts';
 import type { OwnerStep } from './transactions/transaction.ts';
 
-/** What a connection must be able to do. Its answers are sent in the order of the commands. */
+/** A client connection as the slave sees it. Replies are sent in command order. */
 export interface Answering {
-  /** The client has said READONLY. */
+  /** Whether the client has sent READONLY. */
   readonly readOnly: boolean;
   /** The database in which the client's commands run. */
   readonly database: number;
@@ -22,7 +25,7 @@ export interface Answering {
   readonly user?: User | undefined;
   /** `CLIENT NO-TOUCH` */
   readonly isNoTouch?: boolean;
-  /** The mark of the current command (`common/mark.ts`). */
+  /** The id of the current command for client-side caching, if any (`common/mark.ts`). */
   readonly mark?: Mark | undefined;
   /** The version of RESP in which the current command is answered. */
   readonly protocol: Protocol;
@@ -35,7 +38,7 @@ export interface Answering {
   defer(): Ticket;
 }
 
-/** A connection that can wait for the disk. */
+/** A connection that can be suspended while its keys are read from disk. */
 export interface ColdClient {
   readonly user?: User | undefined;
   readonly database: number;
@@ -56,7 +59,7 @@ export interface LocalClient {
   takeInPlace(input: Input, accept: (args: readonly Buffer[], size: number) => boolean): boolean;
 }
 
-/** Answers plain reads from the bytes in which they came. */
+/** The fast path: answers simple reads directly from the input buffer. */
 export interface LocalReads {
   readonly lastCommand: string;
   /** Returns the number of reads answered. */
@@ -73,7 +76,7 @@ export interface LocalSlave {
   awaitsDisk?(connection: ColdClient, requests: readonly Request[]): boolean;
   clientOf(connection: Answering): LocalClient;
   readsFor(figures: CommandFigures): LocalReads;
-  /** Whether clients of the gateway want to hear which keys change. */
+  /** Turns key change notifications (`onChanges`) on or off. */
   listen(isWanted: boolean): void;
   /** Receives the key changes while `listen` is on. Set by the gateway. */
   onChanges: (changes: readonly KeyChange[]) => void;

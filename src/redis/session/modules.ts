@@ -1,8 +1,8 @@
 /**
- * The modules of Redis whose commands are built in. Programs look for their names before they use those commands.
+ * The Redis modules whose commands are built in. Applications check the module list before they use these commands.
  *
- * The modules are listed even while an upgrade of the cluster is unfinished. Programs ask once, when they connect, and
- * would remember a missing module. A write that comes too early gets an error that says what to do.
+ * The modules are listed even during a rolling upgrade, because applications check only once, on connecting. A write
+ * that arrives before all servers support it gets an error that explains what to do.
  */
 import { Pairs, type Reply } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -28,7 +28,7 @@ interface Server {
 const modulesOf = ({ hasSearch = false }: Server): readonly Module[] =>
   MODULES.filter(({ group }) => hasSearch || group !== 'search');
 
-/** Undefined for a command of Redis itself. */
+/** The name of the module that provides a command; undefined for a core Redis command. */
 export const moduleNameOf = ({ group }: Facts): string | undefined =>
   MODULES.find((module) => module.group === group)?.name;
 

@@ -1,4 +1,4 @@
-/** What the dispatcher makes of a client's command where `rename-command` has changed names (S6). */
+/** Translates a client's command back to its real name when `rename-command` is in use (S6). */
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure } from '../../common/reply.ts';
 import type { CommandNames } from '../commands/command-names.ts';
@@ -9,7 +9,7 @@ import { type Request, requestOf } from '../protocol/request.ts';
 import { SERVER } from '../users/user.ts';
 import type { Client } from './role.ts';
 
-/** Clients look for this in a refusal, so it must not change. */
+/** Part of an error message. Clients match on this text, so it must not change. */
 export const HIDDEN_BY = 'is disabled, because rename-command hides';
 
 /**
@@ -31,7 +31,7 @@ const EQUIVALENTS: Readonly<Record<string, readonly string[]>> = {
  */
 const UNKNOWN = [Buffer.from('(unknown)')];
 
-/** The request with real names, or the error for it. */
+/** The request with the command's real name, or an error if the command is hidden. */
 export function realRequestOf(client: Client, request: Request, names: CommandNames): Request | Failure {
   const { args } = request;
   if (client.isServer || client.connection.user === SERVER || isOwnLogin(args)) return request;
@@ -51,7 +51,7 @@ function refusalOfEquivalent(args: readonly Buffer[], names: CommandNames): Fail
   for (let at = 0; isWord(args[at] ?? EMPTY, 'piazza');) {
     const row = piazzaSubcommandOf(args[at + 1] ?? EMPTY);
     const commands = row && EQUIVALENTS[row.name];
-    // Without a step, PIAZZA MOVE only shows the stage.
+    // PIAZZA MOVE without arguments only shows the status, so it stays allowed.
     if (row && commands?.every((name) => names.isHidden(name)) === true && args.length > at + 2)
       return new Failure(`ERR 'piazza|${row.name}' ${HIDDEN_BY} ${commands.join(' and ').toUpperCase()}`);
     if (row?.wrapsFrom === undefined) break;

@@ -1,4 +1,4 @@
-/** REPLICAOF and SLAVEOF. The cluster chooses the roles, so they succeed only if they ask for the role that the port has. */
+/** REPLICAOF and SLAVEOF. The cluster assigns roles itself, so these commands succeed only if they change nothing. */
 import { Failure, OK, Simple } from '../../common/reply.ts';
 import { textOf } from '../commands/errors.ts';
 import { integerOf } from '../commands/parse/integer.ts';

@@ -1,11 +1,12 @@
 /**
- * Backpressure: clients that wait while their server yields (rests) after slow commands (`scripting/rest.ts`). Reads, and
- * scripts that name no key, run as soon as they are received, so no command is received meanwhile.
+ * Backpressure: holds clients back while the server yields ("rests") after slow commands (`scripting/rest.ts`). No
+ * command is dispatched during a rest, because reads and keyless scripts would run immediately. Clients that send
+ * scripts are then released in batches ("portions").
  *
- *     a rest ─► clients wait ──────────────────────► a timer, so the sockets have been read ─► all go on
- *                 └─ scripts beyond a portion ─► the backlog, in order ─► a portion goes on with them
+ *     a rest ─► clients wait ──────────────────────► a timer, which lets sockets be read ─► all resume
+ *                 └─ scripts beyond a portion ─► the backlog, in order ─► one portion resumes
  *
- * So a client with other commands waits for one portion of scripts, however many thousands of clients have sent some.
+ * So a client with ordinary commands waits for at most one batch of scripts, even if thousands of scripts are queued.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import type { Clock } from '../../common/runner.ts';

@@ -1,4 +1,7 @@
-/** What a dispatcher (`dispatcher.ts`) needs of its clients, of its process, and of the slave or the gateway that it works for. */
+/**
+ * The interfaces that the dispatcher (`dispatcher.ts`) depends on: its clients, its options, and its "role", which is
+ * the slave or gateway that it serves.
+ */
 import type { Slot } from '../../common/ids.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
@@ -25,7 +28,7 @@ import type { DatasetState } from './dataset-state.ts';
 export interface DispatcherConnection extends Spectator, BlockingClient, LinkConnection, StoppingClient {
   /** Whether the next command may be handled now: the connection has not ended and is not held back. */
   readonly isOpen: boolean;
-  /** The bytes kept for the client between its commands. A client for which too much is kept is cut off. */
+  /** The memory that the client's state takes between commands. A client that exceeds its limit is disconnected. */
   keptBytes: number;
   /** Set while the commands of a transaction run one by one. */
   diversion?: Diversion | undefined;
@@ -51,13 +54,13 @@ export interface Client {
   link?: AcceptedLink | undefined;
 }
 
-/** Whether the client may say what only servers of the cluster may. */
+/** Whether the client may send the commands that are reserved for servers of the cluster. */
 export const isFromServer = ({ connection, isVisitor }: Pick<Client, 'connection' | 'isVisitor'>): boolean =>
   connection.isFromServer && isVisitor !== true;
 
 /**
- * Merges the owner's reply to a transaction with the replies to the commands that need no owner. It is called once, also if
- * the transaction is refused.
+ * Completes a transaction's reply: merges the partition owner's replies with those of the keyless commands, which run
+ * locally. Called exactly once, even if the transaction is refused.
  */
 export type Finish = (theirs: Reply) => Reply;
 
@@ -89,7 +92,7 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   batchTaken(client: C): void;
   closed(client: C): void;
 
-  /** Undefined if the command runs as it is. */
+  /** The command to run instead of this one; undefined if no rewriting is needed. */
   restated?(client: C, spec: CommandSpec, request: Request): Restated | undefined;
   /** Holds the client back and returns true if something else must happen before this command. */
   mustWait?(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean;
@@ -110,7 +113,7 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   clusterReply(client: Asking, spec: CommandSpec, args: readonly Buffer[]): Reply;
   /** `ACL SETUSER`, `DELUSER`, `LOAD` or `SAVE` */
   onUsersChange(client: C, args: readonly Buffer[]): void;
-  /** `FUNCTION LOAD`, `DELETE`, `FLUSH` or `RESTORE`. Left out where libraries cannot be changed. */
+  /** `FUNCTION LOAD`, `DELETE`, `FLUSH` or `RESTORE`. Absent on servers that cannot change libraries. */
   onLibrariesChange?(client: C, args: readonly Buffer[]): void;
 }
 
@@ -120,7 +123,7 @@ export interface DispatcherOptions extends Pick<Stoppable, 'shutDown' | 'saving'
   /** Shared by all dispatchers of the process. */
   readonly configuration: Settings;
   readonly clock: Clock;
-  /** The limits of waves (`common/wave.ts`). Defaults to those that real servers use. */
+  /** The limits for batching concurrent writes (`common/wave.ts`). Defaults to the production limits. */
   readonly waveLimits?: WaveLimits | undefined;
   /** Shared by all dispatchers of the process. */
   readonly accounts: Accounts;
@@ -130,13 +133,13 @@ export interface DispatcherOptions extends Pick<Stoppable, 'shutDown' | 'saving'
   readonly scripts: Interpreter;
   /** Shared by all dispatchers of the process. Absent if there are no other servers. */
   readonly pubsub?: PubSub | undefined;
-  /** Whether other machines have clients of the same Redis (`client/other-clients.ts`). */
+  /** Whether this server is one of several that act as a single Redis (`client/other-clients.ts`). */
   readonly isOneOfSeveral?: boolean | undefined;
-  /** Left out where SENTINEL is not answered. */
+  /** Answers SENTINEL commands. Absent on servers that do not support them. */
   readonly sentinel?: Sentinel | undefined;
-  /** Answers the SYNC of `redis-cli --rdb`. Left out where no backup can be made. */
+  /** Answers the SYNC of `redis-cli --rdb`. Absent on servers that cannot make a backup. */
   readonly sendRdb?: ((connection: DispatcherConnection) => void) | undefined;
-  /** Left out where MIGRATE can reach no other server. */
+  /** The dependencies of MIGRATE. Absent if this server cannot connect to other servers. */
   readonly migrating?: Migrating | undefined;
   /** Returns a random number, 0 ≤ x < 1. */
   readonly random: () => number;

@@ -1,7 +1,7 @@
 /**
  * SAVE, BGSAVE, BGREWRITEAOF and LASTSAVE. Only `piazza-server` writes dumps (`server/saving`).
  *
- * Invariant: a dump is begun only when the client's earlier commands are answered, so it has what they wrote.
+ * Invariant: a dump starts only after the client's earlier commands are answered, so it includes their writes.
  */
 import { Failure, type Reply, Simple } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
@@ -23,7 +23,7 @@ export interface Saving {
   saveInBackground(): Reply;
   cancel(): Reply;
   rewrite(): Reply;
-  /** Writes the last dump, if one is wanted, and tells `then` whether everything wanted was written. */
+  /** Writes a final dump if one is required. `then` gets false if that failed. */
   beforeShutdown(lastDump: LastDump, then: (isDone: boolean) => void): void;
 }
 
@@ -35,7 +35,7 @@ type DumpCommand = (
   deps: { readonly saving?: Saving | undefined },
 ) => Reply;
 
-/** How often to check whether a client's earlier commands are answered. That takes at most `--request-timeout`. */
+/** The polling interval while a client's earlier commands are pending, which lasts at most `--request-timeout`. */
 const LOOK_MS = 10;
 
 const notHere = (name: string): Failure =>
@@ -83,7 +83,7 @@ export function save(
   });
 }
 
-/** `BGSAVE [SCHEDULE | CANCEL]`. Nothing but another dump stands in its way, so SCHEDULE makes no difference. */
+/** `BGSAVE [SCHEDULE | CANCEL]`. SCHEDULE has no effect, because only another dump can block a BGSAVE here. */
 export const bgsave: DumpCommand = ([, word, ...more], _, { saving }) => {
   if (saving === undefined) return notHere('bgsave');
   if (more.length > 0) return syntaxError;

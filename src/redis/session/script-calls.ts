@@ -1,5 +1,5 @@
 /**
- * What a server notes of the commands that scripts call: they count in INFO, and appear in SLOWLOG, ACL LOG and MONITOR.
+ * Records the commands that scripts call, for INFO, SLOWLOG, ACL LOG and MONITOR.
  *
  * Commands are recorded where the script runs. The script's client is known there only if it is connected to this
  * process, and is not in a transaction.
@@ -17,14 +17,14 @@ import type { Session, SessionDeps } from './session.ts';
 import { placeOf } from './info/command-figures.ts';
 import { bytesIn, FROM_SCRIPT, monitorLines, SHOWN_BYTES_MAX } from './info/monitor-line.ts';
 
-/** Reading the clock twice would slow a script down. So beyond the first calls of a command only some are timed. */
+/** Timing every call would slow scripts down. So after a command's first 64 calls, only every 16th call is timed. */
 const TIMED_FIRST = 64;
 const TIMED_EVERY = 16;
 
 /** If the slow log's threshold is below this, every call is timed. */
 const ALL_TIMED_MS = 1;
 
-/** What a line takes besides the words of its command, roughly. */
+/** The approximate size of a MONITOR line, excluding the command's arguments. */
 const LINE_BYTES = 64;
 
 const NO_CLIENT = { remoteAddress: FROM_SCRIPT, name: '' };
@@ -32,7 +32,7 @@ const NO_CLIENT = { remoteAddress: FROM_SCRIPT, name: '' };
 interface ScriptCallsDeps {
   readonly server: SessionDeps;
   readonly monitors: Monitors;
-  /** In ms, with fractions. */
+  /** A high-resolution clock, in ms. */
   readonly now: () => number;
 }
 
@@ -52,7 +52,10 @@ export class ScriptCalls {
     if (word !== undefined) this.#clients.set(word, client);
   }
 
-  /** `mayBeginAnew`: the run may be aborted and restarted elsewhere, and then nothing of it is recorded. */
+  /**
+   * Creates the observer for one script run. With `mayBeginAnew`, the run may be aborted and restarted elsewhere, so
+   * nothing is recorded until it finishes.
+   */
   observerOf(args: readonly Buffer[], user: User | undefined, mayBeginAnew: boolean): RunObserver {
     const client = this.#clients.get(args[2] ?? EMPTY);
     return new Run(this.#deps, { args, user, client }, mayBeginAnew);
@@ -76,7 +79,9 @@ class Run implements RunObserver {
   /** The lines for MONITOR; undefined if nobody monitors. */
   readonly #lines: string[] | undefined;
   #shownBytes = 0;
-  /** The last error of a command, which is not counted yet. If the script passes it on, it counts as the script's reply. */
+  /**
+   * The latest command error, not yet counted. If the script returns this error, it is counted as the script's reply.
+   */
   #lastError: Failure | undefined;
 
   constructor(deps: ScriptCallsDeps, script: Script, mayBeginAnew: boolean) {

@@ -1,4 +1,4 @@
-/** SCRIPT. What it shares with FUNCTION is here, too. */
+/** The SCRIPT command, and helpers that it shares with FUNCTION. */
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../common/reply.ts';
 import { textOf } from '../commands/errors.ts';

@@ -72,7 +72,7 @@ const commandlogHelp = helpOf('COMMANDLOG', [
   '    Empty that log.',
 ]);
 
-/** The reply to a subcommand without keys of a command on keys (`isKeyless`); undefined for other commands. */
+/** The reply to a keyless subcommand (`isKeyless`), such as MEMORY STATS or OBJECT HELP; otherwise undefined. */
 export function keylessReply(spec: CommandSpec, args: readonly Buffer[], deps: SessionDeps): Reply {
   switch (nameOf(spec, args)) {
     case 'memory|stats':

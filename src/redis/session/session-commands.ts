@@ -125,7 +125,7 @@ const asking: SessionCommand = () => OK;
 const hello: SessionCommand = (args, session, deps) =>
   handshake(args, session, deps) ?? greeting(session, deps);
 
-/** Does all that HELLO asks for, or nothing and returns an error. */
+/** Applies HELLO's version, login and name atomically. On an error, returns it and changes nothing. */
 export function handshake(args: readonly Buffer[], session: Session, deps: Entrance): Failure | undefined {
   const version = versionOf(args[1], session);
   if (version instanceof Failure) return version;
@@ -202,7 +202,7 @@ const slowlog: SessionCommand = (args, _, { slowLog }) => slowLog.answer(args);
 const sentinel: SessionCommand = (args, session, deps) =>
   isWord(args[1] ?? EMPTY, 'help') ? sentinelHelp : (deps.sentinel?.answer(args, session) ?? noSentinel);
 
-/** The functions, by the names of their commands. */
+/** The command handlers, by command name. */
 export const sessionCommands: ReadonlyMap<string, SessionCommand> = new Map(
   Object.entries({
     ping,
@@ -243,5 +243,5 @@ const byIndex: readonly (SessionCommand | undefined)[] = commands.map(({ name })
   sessionCommands.get(name),
 );
 
-/** The function of a command in this file; undefined for other commands, such as those on data, CLUSTER and DBSIZE. */
+/** The command's handler in this file; undefined for other commands, such as data commands, CLUSTER and DBSIZE. */
 export const sessionCommandOf = (spec: CommandSpec): SessionCommand | undefined => byIndex[spec.index];

@@ -1,8 +1,9 @@
 /**
- * What a command about a connection can use: the connection, and the process around it.
+ * The context of connection and server commands such as CLIENT and INFO: the connection (`Session`) and its process
+ * (`SessionDeps`).
  *
- * Both are interfaces, so that the gateway and the slaves can share the functions, and tests can pass plain objects.
- * Nothing here depends on sockets.
+ * Both are interfaces, so that the gateway and the slaves can share the command handlers, and tests can pass plain
+ * objects. Nothing here depends on sockets.
  */
 import type { Accounts, AclClient } from '../users/accounts.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -37,18 +38,18 @@ export interface Session extends TrackingClient, AclClient {
   readonly openedAtMs: number;
   /** When the client's last command was handled, or when it connected if there was none. */
   readonly lastActiveAtMs: number;
-  /** Bytes of commands that are not handled yet, and what the dispatcher keeps for the client. */
+  /** The bytes of unprocessed input, plus the memory of the client's transaction and subscriptions. */
   readonly inputBytes: number;
-  /** Bytes of answers that have not left yet. */
+  /** The bytes of replies that have not been sent yet. */
   readonly outputBytes: number;
-  /** The name in the registry; empty before the first command. */
+  /** The canonical name of the client's last command; empty before the first command. */
   lastCommand: string;
   commandCount: number;
   /** How many of the client's commands have no answer yet. */
   readonly pending: number;
   /** The bytes read from the client and written to it. */
   readonly traffic: Traffic;
-  /** The client connected to a port for reads: it is READONLY from the start, and writes are refused. */
+  /** Whether the client connected to a read-only port. If so, it starts as READONLY, and its writes are refused. */
   readonly isForReads: boolean;
   /** The client accepts reads from replicas (READONLY). */
   readOnly: boolean;
@@ -70,7 +71,7 @@ export interface Session extends TrackingClient, AclClient {
   closeAfterThis(): void;
 }
 
-/** What the dispatcher knows of a client. */
+/** A client's transaction, subscription and tracking state, as shown by CLIENT LIST. */
 export interface Standing {
   /** The numbers of channels, patterns and shard channels to which the client has subscribed. */
   readonly channels: number;
@@ -78,7 +79,7 @@ export interface Standing {
   readonly shardChannels: number;
   /** How many commands are queued; undefined outside a transaction. */
   readonly queued: number | undefined;
-  /** The size of the queued commands, and of everything kept for the client. */
+  /** The size of the queued commands. `keptBytes` also includes the client's subscriptions. */
   readonly queuedBytes: number;
   readonly keptBytes: number;
   /** How many keys the client watches. */
@@ -88,7 +89,7 @@ export interface Standing {
   readonly isWaiting: boolean;
   /** The flags of Redis for CLIENT TRACKING: `t`, `R` and `B`. */
   readonly tracking: string;
-  /** Which client gets the messages about tracked keys; 0: itself, -1: it tracks none. */
+  /** The id of the client that receives this client's invalidations; 0 if not redirected, -1 if tracking is off. */
   readonly redirect: number;
 }
 
@@ -99,15 +100,15 @@ export interface SessionDeps {
   readonly nowMs: number;
   /** How many databases there are; undefined if that is not known yet. */
   readonly databases: number | undefined;
-  /** Search needs a cluster with one partition. */
+  /** Whether the search commands are available. They need a cluster with a single partition. */
   readonly hasSearch?: boolean;
-  /** Undefined before the server has joined. */
+  /** Undefined until the server has joined its cluster. */
   readonly clusterId?: string | undefined;
   /** Set if the server acts as a standalone Redis; undefined at a cluster node. */
   readonly standalone: Standalone | undefined;
   /** The sections of INFO, in order, as this process sees them. They are only computed when a client asks. */
   info(): readonly InfoSection[];
-  /** Left out where no other machine has clients of the same Redis. */
+  /** The other servers' statistics. Present only if several servers act as one Redis. */
   readonly otherReports?: OtherReports | undefined;
   /** All client connections of this process. */
   sessions(): Iterable<Session>;
@@ -116,7 +117,7 @@ export interface SessionDeps {
   standingOf(session: Session): Standing;
   /** Undefined if this port does not act as a Sentinel. */
   readonly sentinel: Sentinel | undefined;
-  /** Left out where no dumps are written. */
+  /** Absent on servers that do not write dumps. */
   readonly saving?: Saving | undefined;
   readonly settings: Settings;
   readonly figures: CommandFigures;

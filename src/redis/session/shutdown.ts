@@ -2,7 +2,7 @@
  * SHUTDOWN, which stops `piazza-server` as SIGTERM does. But it waits for the last dump however long that takes, and
  * without FORCE the server keeps running if the dump fails. NOW makes no difference.
  *
- * Invariant: the server begins to stop only when the client's earlier commands are answered, and none of its later ones is run.
+ * Invariant: shutdown starts only after the client's earlier commands are answered. Its later commands never run.
  */
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
@@ -19,9 +19,9 @@ export interface StoppingClient extends Pausable, Pick<Session, 'user' | 'remote
 
 export interface Stoppable {
   readonly clock: Clock;
-  /** Stops the process. `why` is for the log. Left out where clients cannot do that. */
+  /** Stops the process, and logs `why`. Absent on servers that clients cannot shut down. */
   readonly shutDown?: ((why: string) => void) | undefined;
-  /** Left out where no dumps are written. */
+  /** Absent on servers that do not write dumps. */
   readonly saving?: Saving | undefined;
 }
 
@@ -33,7 +33,7 @@ const notHere = new Failure(
 const unsaved = new Failure('ERR Errors trying to SHUTDOWN. Check logs.');
 const nothingToAbort = new Failure('ERR No shutdown in progress.');
 
-/** The clients whose SHUTDOWN is handed over again, to be told that the dump has failed. */
+/** Clients whose final dump failed. Their held-back SHUTDOWN is dispatched again, and then gets the error. */
 const failed = new WeakSet<StoppingClient>();
 
 /** As in Redis, success has no answer: the connection ends with the server. */

@@ -1,16 +1,17 @@
 /**
- * How a server describes itself when it acts as a standalone Redis. Many clients choose their mode by that.
+ * ROLE and INFO of a server that acts as a standalone Redis. Many clients use them to detect the topology.
  *
- * Every main port is the master, since it takes every command. A port for reads is a replica of the owner's machine.
+ * Every server's main port presents itself as the master, since it accepts all commands. A read-only port presents
+ * itself as a replica of the server that owns the data.
  */
 import type { Address } from '../../common/address.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { type InfoField, type InfoSection, NO_BACKLOG } from './info/info.ts';
 
 export interface Standalone {
-  /** The port for clients at the owner's machine. Undefined if that is not known. */
+  /** The client address of the server that owns the data; undefined if unknown. */
   readonly master: Address | undefined;
-  /** The ports for reads at the other members. */
+  /** The addresses of the other replicas' read-only ports. */
   readonly replicas: readonly Address[];
 }
 
@@ -53,7 +54,7 @@ function replicationOf({ master, replicas }: Standalone, isForReads: boolean): r
   ];
 }
 
-/** The sections of INFO, as one Redis has them. */
+/** Rewrites the sections of INFO to look like those of a standalone Redis. */
 export function standaloneInfo(
   sections: readonly InfoSection[],
   standalone: Standalone,
@@ -62,7 +63,7 @@ export function standaloneInfo(
   const changed = ([name, value]: InfoField): InfoField => {
     if (name === 'redis_mode' || name === 'server_mode') return [name, 'standalone'];
     if (name === 'cluster_enabled') return [name, 0];
-    // Clients tell servers apart by `run_id`, so the port for reads needs its own.
+    // Clients tell servers apart by `run_id`, so the read-only port needs a different value.
     return name === 'run_id' && isForReads ? [name, `${value}`.split('').reverse().join('')] : [name, value];
   };
   return sections.map(([title, fields]) => [

@@ -3,7 +3,7 @@
  *
  *     REPLCONF capa eof ─► REPLCONF rdb-only 1 ─► SYNC ─► a backup, and the end of the connection
  *
- * Without `rdb-only`, SYNC comes from a replica. It is refused: the replica would serve the backup, and never get a write.
+ * A SYNC without `rdb-only` comes from a real replica, and is refused: that replica would never receive later writes.
  */
 import { Failure, OK } from '../../common/reply.ts';
 import { syntaxError, textOf } from '../commands/errors.ts';

@@ -1,4 +1,4 @@
-/** Commands that are not in the registry: mistakes, and PIAZZA, because Redis has no such command. */
+/** Handles commands that are not in the command table: unknown commands, and our own command PIAZZA. */
 import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../commands/piazza/subcommands.ts';
 import type { Accounts } from '../users/accounts.ts';
 import { SERVER } from '../users/user.ts';
@@ -26,7 +26,7 @@ interface UnknownCommandsDeps<C extends Client> {
     readonly pubsub: PubSub;
   };
   readonly aclGuard: AclGuard;
-  /** Handles a command that another one has carried. */
+  /** Dispatches the inner command of a wrapper such as `PIAZZA IN`. */
   receive(client: C, request: Request): void;
 }
 
@@ -81,7 +81,7 @@ export class UnknownCommands<C extends Client> {
     const carried = carriedIn(args, isServer ? DATABASES_MAX : this.#deps.server.databases);
     if (carried instanceof Failure) return connection.reply(carried);
     if (transaction.isOpen) return refuse(client, notInside);
-    // Whoever may not select the database may not use it in this way either.
+    // Require the same permission as a SELECT of that database.
     const { spec, args: select } = selectionOf(carried);
     const denial = isServer ? undefined : this.#deps.aclGuard.refusalOf(client, spec, select);
     if (denial !== undefined) return connection.reply(denial);

@@ -1,7 +1,9 @@
 /**
- * What users were refused, for `ACL LOG`. The same refusal within a minute is counted and not repeated.
+ * The log of denied commands and failed logins, for `ACL LOG`. A denial that repeats within a minute increments the
+ * existing entry's count.
  *
- * Each machine counts in a record of its own, so no count is lost when two do so at once. Records of one entry are shown as one.
+ * Each server keeps its own record for an entry, so concurrent increments are not lost. The records are merged when the
+ * entry is shown.
  */
 import { notAnInteger } from '../commands/errors.ts';
 import { integerOf } from '../commands/parse/integer.ts';
@@ -12,7 +14,7 @@ import { Double, OK, Pairs, type Reply } from '../../common/reply.ts';
 export interface Refused {
   readonly reason: 'command' | 'key' | 'channel' | 'database' | 'auth';
   readonly context: 'toplevel' | 'multi' | 'lua';
-  /** The command, key or channel. Characters are bytes. */
+  /** The denied command, key or channel, as latin1. */
   readonly object: string;
   readonly user: string;
   /** The client, as in CLIENT LIST. */
@@ -31,7 +33,7 @@ interface Entry extends Readonly<Record<'reason' | 'context' | 'object' | 'user'
 const SHOWN = 10;
 const TOGETHER_MS = 60_000;
 
-/** How many entries are compared with a new one. */
+/** How many of the latest entries are searched for a duplicate of a new denial. */
 const COMPARED = 10;
 
 /** Names are cut to this length, since keys and other arguments can be much longer. */
@@ -65,7 +67,7 @@ export class AccessLog {
     log.add(fieldsOf({ ...fresh, id, count: count + 1, firstMs }), this.entriesMax, id);
   }
 
-  /** The newest is first. */
+  /** The entries with all servers' records merged, newest first. */
   get #entries(): readonly Entry[] {
     const found = new Map<string, Entry>();
     for (const entry of this.log.entries.toReversed().map(entryIn)) {

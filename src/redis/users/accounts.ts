@@ -1,5 +1,5 @@
 /**
- * Who the clients of this server are, and what they may do.
+ * A server's ACL users: authenticates clients, and checks their permissions.
  *
  *     connected ─► the user `default`, if it needs no password ─► AUTH ─► another user
  *               └► nobody: may only log in
@@ -32,7 +32,7 @@ export interface AclClient {
 
 export interface Passwords {
   readonly hash: Hash;
-  /** This many random hex digits. */
+  /** Returns a string of random hex digits. */
   readonly random: (digits: number) => string;
 }
 
@@ -47,7 +47,7 @@ export interface AccountsOptions extends Directed {
   readonly passwords: Passwords;
   /** While no password is set, only clients on this machine are let in. */
   readonly isProtected: boolean;
-  /** Whether the cluster may have a password: then little is allowed until its users are known. */
+  /** Whether the cluster may require a password. If so, few commands are allowed until its users are known. */
   readonly mayHavePassword?: boolean;
   /** Called when a login is refused, with a human-readable description of who tried. */
   readonly onRefused?: (who: string) => void;
@@ -87,7 +87,7 @@ export class Accounts {
   readonly #onRefused: (who: string) => void;
   #users: Users;
   #isKnown = false;
-  /** How often the cluster has sent its users. */
+  /** The number of times that the cluster's users have been received. */
   #heard = 0;
   /** The credentials of clients that logged in before the cluster's users first arrived. */
   readonly #earlyLogins = new WeakMap<AclClient, Login>();
@@ -116,8 +116,8 @@ export class Accounts {
   }
 
   /**
-   * Sets the users from this machine's own files, until the cluster's arrive. Without either, every password is
-   * accepted for now.
+   * Sets provisional users from this server's own files, until the cluster's users arrive. While no users are known at
+   * all, any login is provisionally accepted.
    */
   assume(users: Users): void {
     this.#users = users;
@@ -129,7 +129,7 @@ export class Accounts {
     this.#heard += 1;
   }
 
-  /** Who a client is after `replace`. Undefined if it must log in. */
+  /** The client's user after `replace` has changed the users. Undefined if the client must log in again. */
   userNow(client: AclClient): User | undefined {
     if (client.user === SERVER) return SERVER;
     if (client.user !== undefined && this.#heard > 1) return this.#users.get(client.user.name);
@@ -139,7 +139,7 @@ export class Accounts {
     return user?.isOpen === true && this.#isKeptOut(client) ? undefined : user;
   }
 
-  /** Whether clients are let in who may need a password. */
+  /** Whether logins are accepted unchecked, because the cluster may have passwords that are not known yet. */
   get areLoginsUnchecked(): boolean {
     return !this.#isKnown && this.#users !== openUsers;
   }
@@ -148,7 +148,9 @@ export class Accounts {
     return this.#isKnown;
   }
 
-  /** Lets a client of this process log in as a server, whatever the users are. Returns its name. */
+  /**
+   * Sets the password with which an in-process client logs in as the internal server user. Returns that user's name.
+   */
   admitOwnClient(password: string): string {
     this.#ownPassword = this.passwords.hash(password);
     return SERVER.name;
@@ -159,7 +161,7 @@ export class Accounts {
     return isOpen(this.#users);
   }
 
-  /** Whether the user `default` has no password, as far as that is known: then a client that gives one must be mistaken. */
+  /** Whether the user `default` is known to have no password, so that `AUTH password` must be a mistake. */
   get takesNoPassword(): boolean {
     return this.#isKnown && this.#users.get(DEFAULT_USER)?.isOpen === true;
   }
@@ -169,13 +171,13 @@ export class Accounts {
     return this.isOpen && !this.#isKeptOut(client) ? this.#users.get(DEFAULT_USER) : undefined;
   }
 
-  /** Protected mode: from another machine, only a password lets a client in. */
+  /** Whether protected mode applies to this client: a remote client may then log in only with a real password. */
   #isKeptOut({ remoteAddress, localAddress }: Omit<AclClient, 'user'>): boolean {
     const isProtected = this.isProtected && this.#isKnown && this.isOpen;
     return isProtected && !isLocal(hostIn(remoteAddress), hostIn(localAddress));
   }
 
-  /** `protected`: the user takes any password, which is not enough from where the client is. */
+  /** Authenticates a client. Returns `protected` if protected mode rejects a remote login to a `nopass` user. */
   logIn(
     client: AclClient,
     name: string,
@@ -229,7 +231,7 @@ export class Accounts {
   }
 }
 
-/** Takes the same time wherever two hashes differ. */
+/** Whether `wanted` is among the hashes. Compares in constant time. */
 function isAmong(hashes: readonly string[], wanted: string): boolean {
   let isFound = false;
   for (const hash of hashes) {

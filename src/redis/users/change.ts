@@ -1,8 +1,8 @@
 /**
  * Changes of the users: `ACL SETUSER` and the like, as they go from the gateway to the coordinator.
  *
- * The gateway checks each change first, so that its errors name what the client has sent. Then it replaces passwords by
- * their hashes: nobody else learns them.
+ * The gateway validates each change first, so that errors can quote the client's input. It then replaces passwords with
+ * their hashes, so no other server sees the plaintext.
  */
 import { echoing, textOf } from '../commands/errors.ts';
 import type { DeclaredLines } from '../../common/message/servers.ts';
@@ -54,7 +54,7 @@ const withoutPassword = (rule: string, hash: (password: string) => string): stri
 
 export const notHere = new Failure('ERR users can only be changed at the coordination server');
 
-/** `change` contains no passwords. */
+/** Applies a change, whose passwords must already be hashed. */
 export function changedUsers(users: Users, change: UsersChange): Users | Mistake {
   switch (change.kind) {
     case 'set':

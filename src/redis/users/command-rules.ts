@@ -15,8 +15,8 @@ export const ALL: CommandRules = ['+@all'];
 export const NONE: CommandRules = ['-@all'];
 
 /**
- * A cache of evaluated rules. Thousands of users share a few, and a leader that evaluated them for each would miss its
- * heartbeats.
+ * A cache of evaluated rule lists. Thousands of users typically share a few lists, and evaluating them per user would
+ * make the leader miss its heartbeats.
  */
 const known = new Map<string, ReadonlySet<string>>();
 const KNOWN_MAX = 512;
@@ -38,7 +38,7 @@ function evaluated(rules: CommandRules): ReadonlySet<string> {
   for (const rule of rules) {
     noteProgress();
     const target = rule.slice(1);
-    // A single first argument cannot be withheld, so `-ft.config|set` withholds its whole command.
+    // A command cannot be denied for just one first argument, so `-ft.config|set` denies all of FT.CONFIG.
     const isWidened = rule.startsWith('-ft.') && isFirstArgument(target);
     const names = meantBy(isWidened ? commandIn(target) : target);
     if (rule.startsWith('+')) for (const name of names) allowed.add(name);
@@ -61,7 +61,7 @@ function meantBy(target: string): readonly string[] {
   return isFirstArgument(target) ? [target] : powersNamed(target);
 }
 
-/** `select|0`: the command with this first argument, for a command that has no subcommands. */
+/** Whether the target, like `select|0`, names a first argument of a command that has no subcommands. */
 function isFirstArgument(target: string): boolean {
   const [command = '', argument] = target.split('|');
   return argument !== undefined && powersNamed(command).length === 1;
@@ -129,7 +129,7 @@ export class CommandRulesDraft {
     return powersNamed(target).every((name) => this.#allows(name) === rule.startsWith('+'));
   }
 
-  /** The last rule that concerns a command or subcommand decides. */
+  /** Whether the rules so far allow a command or subcommand. The last matching rule wins. */
   #allows(name: string): boolean {
     const categories = (powers.get(name) ?? []).map((category) => `@${category}`);
     let last: Placed | undefined;

@@ -1,4 +1,4 @@
-/** Valkey's rules about databases (`db=1,2`, `alldbs`, `resetdbs`): whether a selector has all those that a command uses. */
+/** Checks Valkey's database ACL rules (`db=1,2`, `alldbs`, `resetdbs`) against the databases that a command uses. */
 import { EMPTY } from '../../common/util/empty.ts';
 import { isNoKey } from '../commands/facts.ts';
 import { integerOf } from '../commands/parse/integer.ts';
@@ -33,8 +33,8 @@ export const followsAllKeys = (name: string, args: readonly Buffer[]): boolean =
   name === 'client|tracking' && args.some((word) => isWord(word, 'bcast'));
 
 /**
- * Undefined if the selector allows all databases that the command uses. Otherwise the argument that names a forbidden
- * one, or else the command's name.
+ * Returns undefined if the selector allows every database that the command uses. Otherwise returns the argument that
+ * names the forbidden database, or the command's name if there is no such argument.
  */
 export function lackingOf(
   selector: Selector,

@@ -1,5 +1,5 @@
 /**
- * The lines of a users file or of a `redis.conf`, as a server declares them (protocol, S4).
+ * The user definitions from a server's ACL file or `redis.conf`, as it reports them to the leader (protocol, S4).
  *
  * A leader of any version treats different `lines` as an edited file, and then discards the changes made at run time.
  * So an unchanged file must give the same `lines` in every version.

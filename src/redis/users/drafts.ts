@@ -1,4 +1,4 @@
-/** A user's rules while words are applied to them (`rules.ts`). No change costs more because the user has many rules already. */
+/** Mutable ACL rules, used while parsing (`rules.ts`). Applying a rule does not get slower as rules accumulate. */
 import { noteProgress } from '../../common/progress.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { CommandRulesDraft } from './command-rules.ts';
@@ -41,7 +41,7 @@ export class SelectorDraft {
     for (const pattern of patterns) this.addKeys(pattern);
   }
 
-  /** A glob that is there already keeps its place, and gets these rights too. */
+  /** Adds a key pattern. If the glob is already present, it keeps its position and the permissions are merged. */
   addKeys({ glob, mayRead, mayWrite }: KeyPattern): undefined {
     noteProgress();
     const old = this.#keys.get(glob);
@@ -91,7 +91,7 @@ export class RulesDraft {
     this.passwords.add(hash);
   }
 
-  /** `isOpen`: every password is right from now on. Otherwise none is. */
+  /** Removes all passwords. With `isOpen` (`nopass`), any password is then accepted; otherwise none is. */
   clearPasswords(isOpen: boolean): undefined {
     this.isOpen = isOpen;
     this.passwords = new Set();

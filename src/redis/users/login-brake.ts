@@ -1,23 +1,23 @@
 /**
- * The login throttle (brake) slows down guessing: after five different wrong passwords from one machine, with less than a
- * minute between them, the next attempt from there comes a second after the last one at the earliest, and then ever later,
- * up to 16 seconds. Clients on this machine never wait, so an operator can always log in.
+ * The login throttle, which slows down password guessing. After five different wrong passwords from one host, each
+ * within a minute of the last, that host's next attempt is delayed by one second. The delay grows with each further
+ * failure, up to 16 seconds. Loopback clients are never delayed, so an operator can always log in.
  *
- *     old, old, old, old, old, old …   one guess: a forgotten program, and nobody waits
- *     a, b, c, d, e                    five guesses: whoever comes next from there waits
+ *     old, old, old, old, old, old …   one guess, as from a misconfigured client: no delay
+ *     a, b, c, d, e                    five guesses: the next login from this host is delayed
  *
  * Invariants
- *   1. Nobody waits because a password is tried again that was wrong before. It tells a guesser nothing, and programs
- *      that keep an old password do it all day, often beside others with the same address.
- *   2. How long an attempt waits follows from earlier attempts alone, and never from its own password. So neither the
- *      time nor who is let in first says anything about a password before its turn has come.
+ *   1. Repeating a known wrong password adds no delay. It tells an attacker nothing, and clients with an outdated
+ *      password do it constantly, often from an address that other clients share.
+ *   2. An attempt's delay depends only on earlier attempts, never on its own password. So neither the timing nor the
+ *      order of logins reveals whether a password is right before its delay has passed.
  *   3. Each guess that could be right counts. If the user's passwords change, or it is turned on, old guesses count
  *      again.
  *
- * A connection makes one guess in each wait. How many connections a machine may have is decided in `protocol/places.ts`.
+ * Each connection can make one guess per delay. `protocol/places.ts` limits the number of connections per host.
  *
- * The right password waits, too, while somebody at the same address really guesses. To let it in at once, every guess
- * would have to be looked at, and whoever is not let in at once would know that his was wrong.
+ * Even a correct password is delayed while someone at the same address is guessing. If it were accepted at once, an
+ * attacker could tell from any delay that a guess was wrong.
  */
 import { isLoopback } from '../../common/address.ts';
 import type { Hash } from './rules.ts';
@@ -58,7 +58,7 @@ export class LoginBrake {
   /** Salted hashes of wrong guesses, most recent last. */
   readonly #wrong = new Set<string>();
 
-  /** `salt`: a secret, so that nobody can tell passwords from what is remembered. */
+  /** `salt` must be secret, so that passwords cannot be recovered from the remembered hashes. */
   constructor(hash: Hash, salt: string) {
     this.#hash = hash;
     this.#salt = salt;

@@ -16,7 +16,7 @@ import { hasEveryChannel, hasEveryKey } from './user.ts';
 
 export interface Denial {
   readonly reason: 'database' | 'command' | 'key' | 'channel';
-  /** The name of the command, the key or the channel; for a database, the argument that names it, or else the command. */
+  /** The denied command, key or channel. For a database, this is its argument, or else the command's name. */
   readonly object: string;
 }
 
@@ -29,7 +29,7 @@ export function denialText(userName: string, { reason, object }: Denial, isVerbo
   return isVerbose ? `${start} access the '${object}' ${reason}` : `No permissions to access a ${reason}`;
 }
 
-/** Commands that show or delete keys without naming them. Whoever may use only some keys may not run them. */
+/** Commands that show or delete keys without naming them, and so require access to all keys. */
 const ON_ALL_KEYS: ReadonlySet<string> = new Set([
   'flushall',
   'flushdb',
@@ -38,7 +38,7 @@ const ON_ALL_KEYS: ReadonlySet<string> = new Set([
   ...piazzaSubcommands.filter((row) => row.needsAllKeys).map(({ name }) => `piazza|${name}`),
 ]);
 
-/** Why the user may not run this command now: a denial by its rules, or the error of a SORT for its patterns. */
+/** Why the user may not run this command, if at all: an ACL denial, or the error for SORT's BY and GET patterns. */
 export const refusalOf = (
   user: User,
   spec: CommandSpec,
@@ -78,10 +78,10 @@ function denialBy(
   return denialOfKeys(grant, spec, args, name) ?? denialOfChannels(grant, spec, args);
 }
 
-/** In the order in which they are checked. */
+/** The reasons for a denial, in the order in which they are checked. */
 const REASONS: readonly Denial['reason'][] = ['database', 'command', 'key', 'channel'];
 
-/** As in Redis, the selector that has got furthest gives the reason. */
+/** Whether `denial` arose at a later check than `other`. As in Redis, the selector that got furthest is reported. */
 function isNearer(denial: Denial, other: Denial, args: readonly Buffer[]): boolean {
   if (denial.reason !== other.reason) return REASONS.indexOf(denial.reason) > REASONS.indexOf(other.reason);
   if (denial.reason === 'command') return false;
@@ -165,7 +165,7 @@ function comparesOrReturns(name: string, args: readonly Buffer[]): boolean | und
   return args.slice(3).some((word) => ['get', 'ifeq', 'ifne'].some((option) => isWord(word, option)));
 }
 
-/** Patterns of SORT read keys that it does not name. So they are, as in Redis, only for users who may read every key. */
+/** SORT's BY and GET patterns can read any key. So, as in Redis, they require read access to all keys. */
 function refusalOfPatterns(
   user: User,
   spec: CommandSpec,

@@ -43,7 +43,7 @@ const present: ReadonlySet<string> = new Set(
  */
 export const isAbsent = (name: string): boolean => facts.has(name) && !present.has(name);
 
-/** The categories of everything that can be allowed. */
+/** The ACL categories of every command and subcommand that a rule can name. */
 export const powers: ReadonlyMap<string, readonly string[]> = new Map([
   ...[...facts.values()].map(
     ({ name, categories }) => [name, categories.map((category) => category.slice(1))] as const,

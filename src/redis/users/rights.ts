@@ -1,4 +1,4 @@
-/** The types of users and their rules, which say what a client may do (`user.ts`), and which keys it may use. */
+/** The types for ACL users and their rules (see `user.ts`), and basic checks of key and database access. */
 import { matchesExactly } from '../commands/glob.ts';
 import { countWhile } from '../keyspace/packed.ts';
 
@@ -11,7 +11,9 @@ export interface KeyPattern {
   readonly mayWrite: boolean;
 }
 
-/** Rights that count together: one selector must allow a command with all its keys, channels and databases. */
+/**
+ * An ACL selector. A command is allowed only if a single selector allows it with all its keys, channels and databases.
+ */
 export interface Selector {
   readonly keys: readonly KeyPattern[];
   /** The allowed channels, as glob patterns. */
@@ -21,7 +23,7 @@ export interface Selector {
   readonly databases: readonly number[] | undefined;
 }
 
-/** A selector, ready to check commands. */
+/** A selector whose command rules have been evaluated. */
 export interface Grant extends Selector {
   /** The names of the commands and subcommands that it allows. */
   readonly allowed: ReadonlySet<string>;
@@ -77,14 +79,14 @@ export const hasDatabase = ({ databases }: Selector, wanted: number): boolean =>
   databases === undefined ||
   databases[countWhile(databases.length, (at) => (databases[at] ?? 0) < wanted)] === wanted;
 
-/** Whether SCAN and KEYS may show this key. Characters are bytes. */
+/** Whether SCAN and KEYS may show this key, given as latin1. */
 export const maySee = (user: User, key: string, database: number): boolean =>
   user.mayDoAll ||
   user.grants.some(
     (grant) => hasDatabase(grant, database) && mayUse(grant.keys, key, { reads: true, writes: false }),
   );
 
-/** Whether keyspace notifications may tell of this database. */
+/** Whether the user may receive keyspace notifications for this database. */
 export const mayHearOf = (user: User, database: number): boolean =>
   user.mayDoAll || user.grants.some((grant) => hasDatabase(grant, database));
 

@@ -1,10 +1,10 @@
-/** How many rules a user may have. Words are counted before they are read, since one word can hold a million rules. */
+/** Limits the number of ACL rules per user. Rules are counted before parsing, since one argument can hold millions. */
 import type { Rules } from './rights.ts';
 
-/** The leading coordination server reads all rules of a user at each change, and must not miss its heartbeats meanwhile. */
+/** The limit exists because the leader parses all of a user's rules on each change, and must not miss heartbeats. */
 export const RULES_MAX = 32_768;
 
-/** Each database counts as a rule. */
+/** The number of rules that a user has. Each allowed database counts as one rule. */
 export const countOf = (rules: Rules): number =>
   [rules, ...rules.selectors].reduce(
     (sum, { keys, channels, commands, databases = [] }) =>
@@ -15,7 +15,7 @@ export const countOf = (rules: Rules): number =>
 export const hasTooManyRules = (words: readonly string[]): boolean =>
   placeOfExcess(words, (rule) => Math.max(1, databasesIn(rule))) >= 0;
 
-/** The place of the word with which the lists of databases become too long, or -1. */
+/** The index of the argument at which the `db=` lists exceed the limit, or -1. */
 export const placeOfTooManyDatabases = (words: readonly string[]): number =>
   placeOfExcess(words, databasesIn);
 
@@ -24,7 +24,7 @@ function placeOfExcess(words: readonly string[], weightOf: (rule: string) => num
   return words.findIndex((word) => rulesIn(word).some((rule) => (sum += weightOf(rule)) > RULES_MAX));
 }
 
-/** Blanks separate the rules of a selector, but belong to a password. */
+/** Splits an argument into rules. Whitespace separates a selector's rules, but is literal in a password. */
 const rulesIn = (word: string): readonly string[] =>
   /^[<>]/.test(word) ? [word] : word.split(/[ \t-\r]+/, RULES_MAX + 1);
 

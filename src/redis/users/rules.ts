@@ -1,9 +1,9 @@
 /**
- * Changes a user's rules, one word after the other, as `ACL SETUSER` and the lines of a users file have them.
+ * Parses ACL rules ("words") from `ACL SETUSER` or an ACL file, and applies them to a user in order.
  *
  *     on off                      whether anybody can log in as this user
  *     >password <password         adds or removes a password; #hash !hash do the same with its SHA-256
- *     nopass resetpass            every password is right; none is
+ *     nopass resetpass            accepts any password; removes all passwords
  *     ~glob %R~glob %W~glob       adds keys, for all purposes, for reading, or for writing
  *     allkeys resetkeys           all keys; none
  *     &glob allchannels resetchannels
@@ -33,12 +33,12 @@ export class Mistake {
 /** Returns the SHA-256 of a password, in hex. */
 export type Hash = (password: string) => string;
 
-/** How words are read. */
+/** The options for parsing rules. */
 export interface Reading {
   readonly hash: Hash;
   /** `acl-pubsub-default allchannels`: new users and selectors have every channel. */
   readonly hasAllChannels?: boolean | undefined;
-  /** Rules about commands that change nothing are left out. */
+  /** Whether to omit command rules that have no effect. */
   readonly dropsIdleRules?: boolean;
 }
 
@@ -109,7 +109,7 @@ const USER_CHANGES: Readonly<
 export const firstRulesOf = ({ hasAllChannels }: Reading): Rules =>
   hasAllChannels === true ? { ...NO_RULES, channels: EVERY_CHANNEL } : NO_RULES;
 
-/** A mistake, and the word that has it. */
+/** A parse error, with the rule that caused it. */
 export class WrongWord {
   readonly word: string;
   /** The word's index. A selector counts as one word. */
@@ -126,7 +126,7 @@ export class WrongWord {
 export const tooMany = new Mistake(`A user can have at most ${RULES_MAX} rules`);
 export const unmatched = new Mistake('Unmatched parenthesis in acl selector');
 
-/** Applies all words, of which several may make one selector. */
+/** Applies all rules in order. A selector may span several words. */
 export function changedByAll(before: Rules, words: readonly string[], reading: Reading): Rules | WrongWord {
   const joined = withSelectorsJoined(words);
   if (joined instanceof WrongWord) return joined;
@@ -140,7 +140,7 @@ export function changedByAll(before: Rules, words: readonly string[], reading: R
   return draft.rules;
 }
 
-/** A selector ends with the first word that ends with its parenthesis. */
+/** Joins the words of each selector, from a word that starts with `(` to the first word that ends with `)`. */
 function withSelectorsJoined(words: readonly string[]): readonly string[] | WrongWord {
   const joined: string[] = [];
   let open: string[] = [];
@@ -154,7 +154,7 @@ function withSelectorsJoined(words: readonly string[]): readonly string[] | Wron
   return open[0] === undefined ? joined : new WrongWord(open[0], joined.length, unmatched);
 }
 
-/** Applies one word. Passwords are characters of one byte each. */
+/** Applies one rule. Passwords are latin1 strings. */
 export function applyToUser(draft: RulesDraft, word: string, reading: Reading): Mistake | undefined {
   noteProgress();
   if (word === '') return undefined;
@@ -213,7 +213,7 @@ const isHash = (text: string): boolean => /^[0-9a-f]{64}$/.test(text);
 const removePassword = ({ passwords }: RulesDraft, hash: string): Mistake | undefined =>
   passwords.delete(hash) ? undefined : noSuchPassword;
 
-/** What follows the `%` of `%R~glob`, `%W~glob` and `%RW~glob`. */
+/** Parses the text after the `%` in `%R~glob`, `%W~glob` or `%RW~glob`. */
 function patternIn(text: string): KeyPattern | undefined {
   const [, letters = '', glob = ''] = /^(r|w|rw|wr)(?:~(.*))?$/is.exec(text) ?? [];
   const has = (letter: string): boolean => letters.toLowerCase().includes(letter);

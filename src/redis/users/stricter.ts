@@ -1,4 +1,6 @@
-/** What two definitions of a user both allow. Where that cannot be said exactly in rules, the result allows less. */
+/**
+ * Intersects two definitions of an ACL user. If rules cannot express the exact intersection, the result is stricter.
+ */
 import { allowedBy, commandIn } from './command-rules.ts';
 import {
   type CommandRules,
@@ -20,12 +22,12 @@ export const sharedRights = (a: User, b: User): Rights => ({
   selectors: sharedSelectors(a, b),
 });
 
-/** How many of the selectors that only one definition has are compared with the other's. The rest allow nothing. */
+/** The maximum number of differing selectors per definition that are intersected. Any others are dropped. */
 const COMPARED_MAX = 8;
 
 /**
- * The selectors that both definitions have, plus the pairwise intersections of the rest. That of the root selectors is
- * left out, since it is the new root.
+ * The selectors common to both definitions, plus the pairwise intersections of the others. The intersection of the two
+ * root selectors is omitted, since it becomes the new root selector.
  */
 function sharedSelectors(a: User, b: User): readonly Selector[] {
   if (a.selectors.length + b.selectors.length === 0) return [];
@@ -65,7 +67,10 @@ function narrower(a: string, b: string): string | undefined {
   return covers(a, b) ? b : undefined;
 }
 
-/** Reading by one pattern and writing by another do not add up to both, so a glob keeps the rights of one pair. */
+/**
+ * Intersects two lists of key patterns. Permissions from different pairs are never merged, because a read-only and a
+ * write-only pattern together do not grant read-write access.
+ */
 function sharedKeys(a: readonly KeyPattern[], b: readonly KeyPattern[]): readonly KeyPattern[] {
   const shared = new Map<string, KeyPattern>();
   for (const one of a)
@@ -79,7 +84,7 @@ function sharedKeys(a: readonly KeyPattern[], b: readonly KeyPattern[]): readonl
   return [...shared.values()];
 }
 
-/** `select|0` is allowed by `select`. */
+/** Whether the grant allows this name. Allowing `select` also allows a first-argument name such as `select|0`. */
 const allows = ({ allowed }: Grant, name: string): boolean =>
   allowed.has(name) || (!powers.has(name) && allowed.has(commandIn(name)));
 

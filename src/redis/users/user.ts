@@ -1,5 +1,5 @@
 /**
- * A user: who may log in, and what they may do then. The rules are those of Redis' access control lists.
+ * An ACL user, with the same rules as in Redis, and its encoding as one line:
  *
  *     user app on #5e88… ~app:* %R~shared:* &app:* -@all +@read +@write
  *
@@ -7,8 +7,8 @@
  * password, only its SHA-256. Within a selector, tabs replace blanks. So an older server without selectors skips each
  * as one unknown word, and does not add its rules to those of the root selector.
  *
- * In the same way, a rule about databases and the rules about commands behind it are one word, joined by zero bytes. A server that
- * knows no such rule skips both, and so lets that selector run nothing.
+ * Similarly, a database rule and the command rules after it are joined into one word with zero bytes. An older server
+ * without database rules skips the whole word, so that the selector allows no commands there.
  */
 import { ALL, allowedBy, NONE } from './command-rules.ts';
 import type { Grant, KeyPattern, Rules, Selector, User } from './rights.ts';
@@ -95,7 +95,7 @@ export const databasesText = (databases: readonly number[]): string =>
 
 export const selectorText = (selector: Selector): string => `(${wordsOf(selector).join('\t')})`;
 
-/** A line as `ACL LIST` and a users file have it. */
+/** Converts a user's internal line to the format of `ACL LIST` and ACL files. */
 export const shownLine = (line: string): string => line.replaceAll('\t', ' ').replaceAll(JOINER, ' ');
 
 export const patternText = ({ glob, mayRead, mayWrite }: KeyPattern): string =>
@@ -104,7 +104,5 @@ export const patternText = ({ glob, mayRead, mayWrite }: KeyPattern): string =>
 /** The unrestricted user of the cluster's servers, which authenticate by other means. */
 export const SERVER: User = userWith('(server)', OPEN_RULES);
 
-/**
- * The user for the scripts of a server's own client, such as those that load a dump. No other user's name has a tab.
- */
+/** The user for scripts of the server's internal client, as when loading a dump. The tab makes its name unique. */
 export const OWN_CLIENT: User = { ...SERVER, name: 'own\tclient', knowsRealNames: true };

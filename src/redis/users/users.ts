@@ -40,7 +40,7 @@ const badName = new Mistake("Usernames can't contain spaces or null characters")
 export const linesOf = (users: Users): readonly string[] =>
   [...users.values()].sort((a, b) => (a.name < b.name ? -1 : 1)).map(({ line }) => line);
 
-/** Adds a user, or changes one. Passwords are characters of one byte each. */
+/** Adds or changes a user. Passwords are latin1 strings. */
 export function withUser(
   users: Users,
   name: string,
@@ -102,10 +102,10 @@ function userIn([start, name, ...words]: readonly string[], reading: Reading): U
 const shown = (word: string): string => word.replace(/^((?:\(.*?)??[><]).*/s, '$1…');
 
 /**
- * Reads lines that another server has written. It may be of a later version, so a rule about a command that is not known
- * here is kept, and has no effect.
+ * Parses user lines from another server. That server may be newer, so rules about unknown commands are kept, without
+ * effect.
  *
- * Among a thousand users usually one has changed. The others are taken from `known`: to read them all would stall the server.
+ * Unchanged users are reused from `known`, because parsing thousands of users on every change would stall the server.
  */
 export function usersFrom(lines: readonly string[], known: Users = openUsers): Users {
   const users = new Map(openUsers);

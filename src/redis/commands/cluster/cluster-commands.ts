@@ -1,5 +1,5 @@
 /**
- * CLUSTER: the view in the form that Redis Cluster gives it, so that cluster-aware clients work.
+ * The CLUSTER command: presents our topology (the "view") in Redis Cluster's format, for cluster-aware clients.
  *
  * Client libraries assume that an address belongs either to an owner or to a replica, never to both. So each slave appears
  * as two nodes, one at `port` and one at `readPort`:
@@ -7,16 +7,16 @@
  *     SLOTS, SHARDS   0–8191: s1 owns it, s2 replicates it ─► s1:port │ s2:readPort, s1:readPort
  *     NODES           s1 owns 0–8191                       ─► master s1:port 0-8191 │ slave s1:readPort, of s1:port
  *
- * The owner's second port is listed for reads, too, and takes the place of a replica that is missing. With the owner among the
- * nodes that libraries know, one of them can always answer, and all ranges have the same number of nodes:
+ * The owner's read port is also listed as a replica, and is repeated in place of missing replicas. So at least one
+ * listed replica can always answer, and all ranges have the same number of nodes. Client libraries need this:
  *
- *     ioredis     asks a replica that answers MOVED again, up to 16 times, until its table of slots is new
- *     phpredis    takes the replicas of an owner's first range for those of all its ranges
+ *     ioredis     asks a replica that answers MOVED again, up to 16 times, until its slot table is refreshed
+ *     phpredis    assumes that all ranges of an owner have the same replicas as its first range
  *     redis-py    has one counter for all ranges of an owner, and raises an error where a list is shorter
  *
- * In NODES, a replica has a single master, and clients read all of the master's slots from it. So the second port of a
- * slave is listed as a replica of its first port: only its own slots can all be read there for certain. A slave of an
- * earlier version has no second port, so its replicas are read at the first.
+ * In NODES, a replica has a single master, and clients read all of that master's slots from it. So a slave's read port
+ * is listed as a replica of its own main port: only the slots that the slave owns are certain to be readable there. A
+ * slave of an older version has no read port, and serves replica reads on its main port.
  *
  * A gateway appears only in its own reply to NODES. It owns no slot, so no client is ever redirected to it.
  */
@@ -36,7 +36,7 @@ import type { CommandSpec } from '../registry.ts';
 
 /** The node that answers the command. NODES marks it with `myself`. */
 export type Answerer =
-  /** `isForReads`: the command came in at the port for reads, which clients take for a node of its own. */
+  /** `isForReads`: the command arrived on the read port, which clients see as a separate node. */
   | { readonly kind: 'slave'; readonly id: SlaveId; readonly isForReads?: boolean }
   | { readonly kind: 'gateway'; readonly host: string; readonly port: number; readonly peerPort: number };
 
@@ -60,8 +60,8 @@ export const viewCommand = (spec: CommandSpec, args: readonly Buffer[], facts: C
 const OWNERS_TOLD: ReadonlySet<string> = new Set(['slots', 'shards', 'nodes', 'info']);
 
 /**
- * Whether the reply names owners, or says that the cluster is well. A node that is cut off from the others must not
- * give it.
+ * Whether the command's reply names slot owners or reports the cluster's health. A node that is partitioned from the
+ * others must not answer such a command.
  */
 export const tellsOwners = ({ name }: CommandSpec, [, subcommand = EMPTY]: readonly Buffer[]): boolean =>
   name === 'cluster'
@@ -93,7 +93,7 @@ export function clusterCommand(args: readonly Buffer[], facts: ClusterFacts): Re
   }
 }
 
-/** The subcommands about one node: the answering one, or the one that they name. */
+/** The subcommands about a single node: either this node, or the node given as an argument. */
 function aboutNode(
   [, subcommand = EMPTY, argument = EMPTY, count = EMPTY]: readonly Buffer[],
   facts: ClusterFacts,
@@ -161,11 +161,11 @@ function slots(view: View): Reply {
   });
 }
 
-/** As in Redis, a dead owner is listed until there is a new one; a dead copy is not. */
+/** A range's nodes without its dead replicas. As in Redis, a dead owner is listed until it is replaced. */
 const livingNodesOf = (view: View, range: Range): readonly ClientNode[] =>
   nodesOf(view, range).filter(({ role, record }) => role === 'master' || record.stage !== 'dead');
 
-/** A slave at one of its two ports, which is a node to clients. */
+/** A node as clients see it: one of a slave's two ports. */
 interface ClientNode {
   readonly record: SlaveRecord;
   readonly role: 'master' | 'replica';
@@ -180,13 +180,13 @@ const masterOf = (record: SlaveRecord): ClientNode => ({
   port: record.port,
 });
 
-/** Undefined if the slave has no port for reads. */
+/** The node for a slave's read port; undefined if it has none. */
 const readNodeOf = (record: SlaveRecord): ClientNode | undefined =>
   record.readPort === undefined
     ? undefined
     : { record, role: 'replica', id: nodeIdOfReads(record.id), port: record.readPort };
 
-/** The node for reads from a copy that has no port for reads. */
+/** The replica node of a slave that has no read port, and so serves reads on its main port. */
 const firstPortOf = (record: SlaveRecord): ClientNode => ({ ...masterOf(record), role: 'replica' });
 
 /**

@@ -1,5 +1,5 @@
 /**
- * The view as ranges of slots with their members, as the cluster commands of Redis need it.
+ * Converts the cluster topology (the "view") into slot ranges with their replicas, for the CLUSTER commands.
  *
  *     partitions  0 [s1 s2] │ 1 [s1 s2] │ 2 [s1 s3] │ 3 nobody      (4,096 slots each)
  *     ranges      0–8191 [s1 s2] │ 8192–12287 [s1 s3]
@@ -29,7 +29,7 @@ export const rangesOf = (view: View): readonly Range[] => runsOf(view, Infinity)
 
 const isSomebodys = ({ slaves }: Range): boolean => slaves.length > 0;
 
-/** All slots, in order, as runs that have the same first `shown` members. Slots without members form runs, too. */
+/** Splits all slots into consecutive ranges whose first `shown` members are equal. Includes ranges without members. */
 export function runsOf(view: View, shown: number): readonly Range[] {
   const runs: Range[] = [];
   for (const partition of partitionsOf(view)) {

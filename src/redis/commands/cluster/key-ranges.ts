@@ -7,9 +7,9 @@
  *        3) "127.0.0.1:7001 s1"          the owner's address and id; nil if there is no owner
  *        4) "127.0.0.1:7002 s2"          KEYRANGE_READ only: the replicas, in ring order
  *
- * Every process that knows the view can answer. The ranges cover all slots. Neighbours with the same owner form one
- * range; if replicas are listed, only those with the same members do. `PIAZZA KEYRANGE` and `PIAZZA KEYRANGE_READ` return
- * the same as JSON. A dead owner is named until there is a new one, as in CLUSTER SLOTS.
+ * Any server that knows the topology can answer. The ranges cover all slots. Adjacent ranges are merged if they have
+ * the same owner and, for KEYRANGE_READ, the same replicas. `PIAZZA KEYRANGE` and `PIAZZA KEYRANGE_READ` return the
+ * same data as JSON. A dead owner is listed until it is replaced, as in CLUSTER SLOTS.
  */
 import { type SlaveId, SLOTS } from '../../../common/ids.ts';
 import type { KeyRange, Place } from '../../../common/message/admin.ts';
@@ -30,7 +30,7 @@ const lineOf = ({ firstSlot, lastSlot, owner, address = '', copies }: KeyRange):
 
 const textOf = ({ id, address }: Place): Buffer => Buffer.from(`${address} ${id}`.trimStart());
 
-/** The ranges, in order. With copies, neighbours form one range only if all their members are the same. */
+/** The ranges, in slot order. With `withReplicas`, adjacent ranges are merged only if all their members are equal. */
 export function keyRangesOf(view: View, withReplicas: boolean): readonly KeyRange[] {
   const slotsEach = SLOTS / view.settings.partitions;
   return runsOf(view, withReplicas ? Infinity : 1).map(({ first, last, slaves }) => {

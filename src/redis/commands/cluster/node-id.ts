@@ -1,7 +1,7 @@
 /**
  * Node ids as in Redis: 40 hex digits, derived from a name, the same on every machine.
  *
- * Clients use them only as names. They are not secret, and two names with the same 160 bits are not to be expected.
+ * Clients treat the ids as opaque names. They are not secret, and a collision in 160 bits is very unlikely.
  */
 import { hash32 } from '../../../common/util/hash.ts';
 import type { SlaveId } from '../../../common/ids.ts';
@@ -11,7 +11,7 @@ const LANES = [0, 1, 2, 3, 4];
 
 export const nodeIdOfSlave = (id: SlaveId): string => nodeId(`slave ${id}`);
 
-/** The id of a slave at its port for reads, which clients take for a node of its own, a replica. */
+/** The node id of a slave's read port, which clients see as a separate replica node. */
 export const nodeIdOfReads = (id: SlaveId): string => nodeId(`reads ${id}`);
 
 /** The id of the shard that a slave's two nodes form. `masterId` is the node id of its main port. */

@@ -16,8 +16,8 @@ const notFlushed = new Failure(
 );
 
 /**
- * The replicas that surely have each acknowledged write, whatever its partition. More may have it where a majority is enough, but
- * only the owner could know that.
+ * The number of replicas guaranteed to have every acknowledged write, in any partition. With quorum replication more
+ * replicas may have a write, but only its owner would know.
  */
 function replicasIn(view: View): number {
   const members = view.configurations.flatMap(({ epoch, members: all }) => (epoch > 0 ? [all.length] : []));

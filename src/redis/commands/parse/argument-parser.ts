@@ -8,7 +8,7 @@
  *     }
  *     return parser.finish({ isReversed, count });
  *
- * Invariant: the first error counts, as in Redis. After it nothing more is read, and `finish` returns it in place of the result.
+ * Invariant: the first error wins, as in Redis. Parsing then stops, and `finish` returns that error.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
@@ -38,7 +38,10 @@ export class ArgumentParser {
     return this.remaining > 0;
   }
 
-  /** Takes the next argument if it is this option, in any case, and at least `values` more follow. `option` is in lower case. */
+  /**
+   * Consumes the next argument if it matches the lower-case `option`, ignoring case, and at least `values` arguments
+   * follow it.
+   */
   take(option: string, values = 0): boolean {
     const isNext = this.remaining > values && isWord(this.#args[this.#at] ?? EMPTY, option);
     if (isNext) this.#at += 1;
@@ -84,7 +87,7 @@ export class ArgumentParser {
     return value;
   }
 
-  /** Unwraps the result of an outside check. An error is recorded, and undefined is returned. */
+  /** Unwraps a result computed by the caller. If it is an error, records the error and returns undefined. */
   check<Value>(result: Value | Failure): Value | undefined {
     if (!(result instanceof Failure)) return result;
     this.fail(result);

@@ -5,15 +5,13 @@ const BLANK_OR_ZERO_BYTE = /[\s\0]/;
 const HAS_DIGIT = /\d/;
 const IS_NOT_ZERO = /^[+-]?(?:[0.]*[1-9]|0x[0.]*[1-9a-f])/i;
 
-/**
- * Plain decimals, which JavaScript parses like C. They have a fast path, since a command may have a hundred thousand.
- */
+/** Plain decimals, which JavaScript and C parse alike. They get a fast path, as one command may contain very many. */
 const IS_USUAL = /^-?\d{1,18}(?:\.\d{1,18})?$/;
 
 /** The smallest normal double. Smaller ones (subnormals) lose precision. */
 const NORMAL_MIN = 2 ** -1022;
 
-/** The double that these bytes spell; undefined if they do not spell one, or one that is too large or too small. */
+/** Parses a double. Returns undefined if the text is invalid, overflows or underflows. */
 export function doubleOf(bytes: Buffer): number | undefined {
   const text = bytes.toString('latin1');
   if (IS_USUAL.test(text)) return Number(text);

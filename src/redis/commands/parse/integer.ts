@@ -21,7 +21,7 @@ const DIGITS_MAX = 19;
 const MINUS = 0x2d;
 const ZERO = 0x30;
 
-/** The integer that these bytes spell; undefined if they do not spell one. */
+/** Parses an integer; undefined if the text is invalid. */
 export function integerOf(bytes: Buffer): Integer | undefined {
   return integerIn(bytes, 0, bytes.length);
 }

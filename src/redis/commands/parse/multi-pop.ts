@@ -11,7 +11,7 @@ export interface MultiPop<End> {
 
 const noCount = new Failure('ERR count should be greater than 0');
 
-/** `args` begins with the command's name. `ends`: the two words for where to pop. */
+/** `args` begins with the command's name. `ends` holds the two valid keywords: LEFT and RIGHT, or MIN and MAX. */
 export function multiPopOf<End extends string>(
   args: readonly Buffer[],
   ends: readonly [End, End],

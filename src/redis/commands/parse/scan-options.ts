@@ -13,7 +13,7 @@ export interface ScanOptions {
   readonly count: number;
   readonly match: string;
   readonly type: string | undefined;
-  /** Only fields or members are wanted. */
+  /** Whether NOVALUES or NOSCORES was given. */
   readonly isNamesOnly: boolean;
 }
 
@@ -31,7 +31,7 @@ export const scanOptionsOf = (args: readonly Buffer[]): ScanOptions | Failure =>
 export const elementScanOptionsOf = (name: Buffer, words: readonly Buffer[]): ScanOptions | Failure =>
   optionsOf(words, name.toString('latin1').toLowerCase());
 
-/** The command that has each option. */
+/** Maps each option to the only command that accepts it. */
 const NAMES_ONLY = { novalues: 'hscan', noscores: 'zscan' } as const;
 
 function takeNamesOnly(parser: ArgumentParser, command: string): boolean {

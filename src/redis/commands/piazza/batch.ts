@@ -1,4 +1,7 @@
-/** The words of `PIAZZA APPLY id source partition from to commands…`, which the gateway and the owner both read. */
+/**
+ * Parses `PIAZZA APPLY id source partition from to commands…`, for both the gateway and the partition owner. The
+ * command applies one batch of a live data migration (a "move"), and advances its offset from `from` to `to`.
+ */
 import type { Partition } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { wrongArity } from '../errors.ts';
@@ -20,7 +23,7 @@ const NAME_BYTES_MAX = 256;
 const tooLong = new Failure(`ERR an id or a source has at most ${NAME_BYTES_MAX} bytes`);
 const badOffset = new Failure('ERR a mark is a whole number from 0 to 2^53 - 1');
 
-/** `words`: what follows APPLY. */
+/** Parses the arguments after APPLY. */
 export function batchIn(words: readonly Buffer[], partitions: number | undefined): Batch | Failure {
   const [id, source, index, before, after, ...pieces] = words;
   if (!id || !source || !before || !after) return wrongArity('piazza|apply');
@@ -40,7 +43,7 @@ function markIn(word: Buffer): number | undefined {
   return /^\d{1,16}$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : undefined;
 }
 
-/** `words`: what follows `PIAZZA MOVE`, which is `CLEAR id partition`. */
+/** Parses `CLEAR id partition`, the arguments after `PIAZZA MOVE`. */
 export function clearingIn(
   words: readonly Buffer[],
   partitions: number | undefined,

@@ -1,9 +1,9 @@
-/** The `PIAZZA` commands that carry another command. */
+/** Unwraps the `PIAZZA` subcommands that wrap ("carry") another command, such as `PIAZZA IN` and `PIAZZA ONCE`. */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { isWord } from '../parse/word.ts';
 import { innermostAt, piazzaSubcommandOf } from './subcommands.ts';
 
-/** The command that `PIAZZA word …` carries; undefined if that word carries none. */
+/** The command wrapped by `PIAZZA word …`; undefined if that subcommand is not a wrapper. */
 export function carriedBy(word: Buffer, args: readonly Buffer[]): readonly Buffer[] | undefined {
   const from = piazzaSubcommandOf(word)?.wrapsFrom;
   return from === undefined ? undefined : args.slice(from);

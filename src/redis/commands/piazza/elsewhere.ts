@@ -1,9 +1,10 @@
 /**
- * `PIAZZA IN database command …`: a command on keys in this database, whichever one its client has selected. So clients of
- * different databases can share a connection, as those of a gateway do. The command may be `PIAZZA ONCE …`, too, and the like.
+ * `PIAZZA IN database command …` runs one command on keys in the given database, regardless of SELECT. This lets a
+ * gateway multiplex clients of different databases on one connection. The inner command may itself be a wrapper, such
+ * as `PIAZZA ONCE …`.
  *
- * A `T` behind the number says that the client has sent `CLIENT NO-TOUCH ON`. Behind that, a gateway may put `@` and the
- * command's mark (`common/mark.ts`).
+ * The database number has two optional suffixes: `T` if the client has sent `CLIENT NO-TOUCH ON`, and then `@` with the
+ * command's id for client-side caching (its "mark", `common/mark.ts`).
  */
 import { invariant } from '../../../common/invariant.ts';
 import { type Mark, markIn } from '../../../common/mark.ts';
@@ -15,7 +16,7 @@ import { wrongArity } from '../errors.ts';
 import { commandOf, type CommandSpec } from '../registry.ts';
 import { isWord } from '../parse/word.ts';
 
-/** What goes with a command besides its database. */
+/** The options that are sent as suffixes of the database number. */
 export interface Extras {
   readonly isNoTouch?: boolean | undefined;
   readonly mark?: Mark | undefined;
@@ -35,7 +36,7 @@ const WORD_BYTES_MAX = 256;
 export const notInside = new Failure("ERR 'piazza|in' cannot be part of a transaction: use SELECT");
 const notOnKeys = new Failure('ERR PIAZZA IN takes only commands on keys');
 
-/** The command, or why it is refused. `databases`: how many there are. */
+/** Parses `PIAZZA IN`, and returns the inner command or an error. `databases` is the number of databases. */
 export function carriedIn(
   [, , word, ...args]: readonly Buffer[],
   databases: number | undefined,
@@ -62,7 +63,7 @@ export function carriedIn(
 const SELECT = Buffer.from('select');
 const select = commandOf(SELECT);
 
-/** The SELECT that would do the same for the command's database. */
+/** The equivalent SELECT command, for checking permissions. */
 export function selectionOf({ database }: Carried): {
   readonly spec: CommandSpec;
   readonly args: readonly Buffer[];

@@ -2,9 +2,9 @@
  * `PIAZZA ONCE writer number until command …`: a write that its client may send again, and that takes effect once
  * (protocol, O1 to O3).
  *
- *     writer   16 hex digits, chosen at random by a client. A writer has one write on its way at a time.
+ *     writer   16 hex digits, chosen at random by a client. A writer has only one write in flight.
  *     number   rises with each of its writes, and stays the same when one is sent again
- *     until    after this time, in milliseconds since 1970, the write is not done any more
+ *     until    after this time, in milliseconds since 1970, the write is refused
  */
 import { fault } from '../../../common/fault.ts';
 import { Failure } from '../../../common/reply.ts';
@@ -14,7 +14,7 @@ import { textOf, wrongArity } from '../errors.ts';
 import type { CommandSpec } from '../registry.ts';
 
 export interface NumberedWrite {
-  /** Eight bytes, one character each. */
+  /** The writer's id: eight bytes, as a latin1 string. */
   readonly writer: string;
   readonly number: number;
   readonly until: Stamp;
@@ -22,7 +22,7 @@ export interface NumberedWrite {
   readonly args: readonly Buffer[];
 }
 
-/** How far ahead `until` may be. A partition remembers a writer for as long after its last write (O2). */
+/** How far in the future `until` may be. A partition remembers a writer for this long after its last write (O2). */
 export const UNTIL_MS_MAX = 120_000;
 
 const badNumbers = new Failure(
@@ -35,7 +35,7 @@ export const notNumbered = fault('NOTONCE', 'only writes to keys in one partitio
 export const isNotNumbered = (error: string): boolean =>
   error.startsWith('NOTONCE only writes to keys in one ');
 
-/** What follows `PIAZZA ONCE`, or why it is refused. */
+/** Parses the arguments after `PIAZZA ONCE`. */
 export function numberedWriteIn([writer, number, until, ...args]: readonly Buffer[]):
   NumberedWrite | Failure {
   if (args.length === 0) return wrongArity('piazza|once');
@@ -44,7 +44,7 @@ export function numberedWriteIn([writer, number, until, ...args]: readonly Buffe
   if (!/^[0-9a-f]{16}$/i.test(id) || !numbers.every((text) => /^\d{1,13}$/.test(text))) return badNumbers;
   const checked = checkCommand(args);
   if (checked instanceof Failure) return checked;
-  // MIGRATE also writes at another server.
+  // MIGRATE cannot be made idempotent, because it also writes to another server.
   if (checked.spec.kind !== 'write' || checked.spec.name === 'migrate') return notNumbered;
   return {
     writer: Buffer.from(id, 'hex').toString('latin1'),

@@ -1,17 +1,18 @@
 /**
- * The subcommands of `PIAZZA`, a row each. Dispatch, permissions, `PIAZZA HELP` and the manual follow from the rows. They are not in the
- * registry, because `COMMAND` lists only what Redis has, too.
+ * The table of `PIAZZA` subcommands. Dispatch, permissions, `PIAZZA HELP` and the manual are all derived from it. It is
+ * separate from the command registry, so that `COMMAND` does not list these subcommands.
  *
- * To add one, write its row: the compiler then asks for a handler at each place in `at`. A handler checks its own arguments.
+ * To add a subcommand, add its row. The compiler then requires a handler in each component listed in `at`. Handlers
+ * validate their own arguments.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { isWord } from '../parse/word.ts';
 
 /**
- * Who has a handler.
+ * The components that can handle a subcommand.
  *
- * - `session`: every server alike (`session/dispatcher.ts`)
- * - `gateway`: `gateway/commands/piazza-commands.ts`, which passes on to the leader what it has no handler for
+ * - `session`: the dispatcher of any server (`session/dispatcher.ts`)
+ * - `gateway`: `gateway/commands/piazza-commands.ts`, which forwards all other subcommands to the leader
  * - `leader`: the leading coordination server (`coordination/io/observer.ts`)
  * - `slave`: `slave/serving/commands/piazza-commands.ts`
  */
@@ -23,8 +24,7 @@ interface Row {
   readonly summary: string;
   readonly at: readonly Handler[];
   /**
-   * The ACL categories. A subcommand without any cannot be named by a rule, so only users who may do everything can run
-   * it.
+   * The ACL categories. Without categories, no ACL rule can name the subcommand, so only unrestricted users may run it.
    */
   readonly categories?: readonly string[];
   /** The subcommand reads keys without naming them, so the user needs access to all keys. */
@@ -137,7 +137,7 @@ const rows = {
     summary: "The connection is for a browser there, and never counts as a server's",
     at: ['session'],
   },
-  // Any user may ask: servers of an earlier version could not read a rule that names it.
+  // HELP is open to all users, and has no categories, because older servers could not parse an ACL rule naming it.
   help: { syntax: '', summary: 'Prints this list', at: ['session'], isIdempotent: true },
 
   gateway: greeting('id start [HEARD]', "For clients' commands, whose order must survive a failover (E1)"),
@@ -179,7 +179,7 @@ const rows = {
 
 type Name = keyof typeof rows;
 
-/** The subcommands for which this place has a handler. */
+/** The names of the subcommands that component `H` must handle. */
 export type NameAt<H extends Handler> = {
   [N in Name]: H extends (typeof rows)[N]['at'][number] ? N : never;
 }[Name];

@@ -1,4 +1,4 @@
-/** The commands about the cluster, which are answered from the view. */
+/** The commands about the cluster, which any server answers from its copy of the topology. */
 import { command, type Row } from '../row.ts';
 
 export const cluster: readonly Row[] = [

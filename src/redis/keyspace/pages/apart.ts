@@ -1,7 +1,7 @@
 /**
- * A huge element has a page to itself, which is never the root. So it is written only once, however its neighbours
- * change. In a sorted tree the separator keys lie close around it, so searches for other keys do not read its page
- * either.
+ * Isolates huge elements in a B+ tree. Each gets a leaf to itself, never the root, so it is not rewritten when its
+ * neighbours change. In a sorted tree its separator keys enclose it tightly, so lookups of other keys do not read its
+ * page either.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { PART_BYTES_MAX } from '../../commands/limits.ts';
@@ -11,7 +11,9 @@ import { countAt, countIn, insertBranch, type Page, setCount, setId } from './pa
 import type { Step } from './path.ts';
 import { lowBetween, split } from './rebalancing.ts';
 
-/** The maximum length of a close separator key, since every change below a page rewrites that page's separators. */
+/**
+ * The maximum length of such a tight separator key. It is limited because any change below a page rewrites the page.
+ */
 const CLOSE_BYTES_MAX = 256;
 
 export const isHuge = (bytes: number): boolean => bytes > PART_BYTES_MAX;

@@ -24,14 +24,14 @@ export interface Items<Item> {
   every(goesOn: (item: Item) => boolean): boolean;
 }
 
-/** A part of a collection, as its elements are scanned. */
+/** One batch of a cursor scan over a collection. */
 export interface Part<Item> {
   /** The cursor for the next part, or 0 after the last part. */
   readonly next: number;
   readonly items: readonly Item[];
 }
 
-/** A tree, or a record as if it were one page. */
+/** Anything whose elements can be visited page by page: a tree, or a single record treated as one page. */
 export type Visited = Pick<Tree, 'size' | 'visit'>;
 
 export const asOnePage = (record: Packed): Visited => ({

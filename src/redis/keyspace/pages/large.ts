@@ -1,9 +1,9 @@
 /**
- * A collection that is too large for one record. Its key holds only this:
+ * A collection that is too large for one record, and so is stored on pages. Its key holds only this header:
  *
  *     u8 type │ u8 form │ u32 elements │ u32 version │ [times] │ u64 root │ [u64 root of the index]
  *
- *     times, of a hash that has any:   u32 rows of the index │ f64 when the first field expires │ f64 when the hash does
+ *     times (if fields can expire):   u32 rows of the index │ f64 when the first field expires │ f64 when the hash does
  *
  * The type and the form are those of a record (`../record.ts`), but the lowest bit of the form is set. The elements are
  * on pages (`tree.ts`), laid out as their type says. Each change increments the version, so WATCH and reads at a
@@ -41,7 +41,7 @@ export const isLarge = (record: Buffer): boolean => ((record[1] ?? 0) & ON_PAGES
 /** The number of elements of a large collection. */
 export const sizeOfLarge = (record: Buffer): number => record.readUInt32BE(SIZE_AT);
 
-/** The first and last expiry time of a large hash, which must have times. */
+/** The first and last field expiry time of a large hash. The record must be that of a hash with expiring fields. */
 export const lifetimeOfLarge = (record: Buffer): Lifetime => ({
   first: record.readDoubleBE(FIRST_AT),
   last: record.readDoubleBE(LAST_AT),
@@ -87,8 +87,8 @@ export function largeIn(record: Buffer, pages: Pages): Large {
   const rows = hasTimes(record) ? record.readUInt32BE(ROWS_AT) : size;
   const index =
     form.index && indexRoot !== undefined ? new Tree(pages, form.index, indexRoot, rows) : undefined;
-  // Only an index can have an overflowed height (`open-pages.ts`). The keys of other trees begin with a checksum, so
-  // their separator keys are short.
+  // Only an index tree can have grown so tall that its height overflowed (`open-pages.ts`). In other trees, keys begin
+  // with a checksum, so separators are short and the tree stays shallow.
   index?.checkHeight();
   return {
     type,
@@ -101,7 +101,7 @@ export function largeIn(record: Buffer, pages: Pages): Large {
   };
 }
 
-/** The tree whose elements are listed. */
+/** The tree that provides the order in which clients see the elements. */
 export const listedTreeOf = ({ type, elements, index }: Large): Tree =>
   type.pages.isListedByIndex ? (index ?? elements) : elements;
 

@@ -1,7 +1,8 @@
 /**
- * Trees whose elements are found by a name, as the fields of a hash are. The first text of each is `u32 CRC-32 of the name │ name`.
+ * Trees whose elements are looked up by name, such as the fields of a hash. An element's sort key is `u32 CRC-32 of the
+ * name │ name`.
  *
- * So the cursor of HSCAN and its relatives is a checksum, which any server understands, also after a failover.
+ * So the cursor of HSCAN, SSCAN and ZSCAN is simply a checksum, which is valid on any server, even after a failover.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { checksum } from '../../../common/util/checksum.ts';
@@ -10,7 +11,7 @@ import type { Element, Packed } from '../packed.ts';
 
 export const CHECKSUM_BYTES = 4;
 
-/** The first text of an element with this name. */
+/** The sort key for this name. */
 export function namedKey(name: Buffer): Buffer {
   const bytes = roomFor(CHECKSUM_BYTES + name.length);
   bytes.writeUInt32BE(checksum(name));
@@ -32,7 +33,7 @@ export function checksumsOf(record: Packed): Uint32Array {
 
 /** The positions of a record's elements, sorted as in a tree of names. */
 export function placesByName(record: Packed): readonly number[] {
-  // Numbers are compared faster than the keys that begin with them.
+  // Sort by the numeric checksums, which is faster than comparing whole keys.
   const sums = checksumsOf(record);
   return Array.from(sums.keys()).sort((one, other) => {
     noteProgress();

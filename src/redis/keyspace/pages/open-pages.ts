@@ -1,5 +1,5 @@
 /**
- * The pages of one tree that were read or changed. Nothing is written before `save`, so a tree that is dropped has changed nothing.
+ * The page cache of one B+ tree. Nothing is written until `save`, so discarding the cache discards all changes.
  *
  * Each page is checked against the height and count that its parent expects. An earlier version of Piazza let the
  * height of some sorted sets overflow its byte, and without the check their branches would be read as elements.
@@ -10,7 +10,7 @@ import { countAt, countIn, emptyPage, idAt, leadsTo, type Page, type PageId, pag
 
 /** Where pages are kept. */
 export interface Pages {
-  /** The id of a page that does not exist. */
+  /** Allocates an unused page id. */
   fresh(): PageId;
   read(id: PageId): Buffer;
   write(id: PageId, bytes: Buffer): void;
@@ -32,7 +32,7 @@ export class OpenPages {
   #changed: Map<PageId, Page | undefined> | undefined;
   #abandoned: PageId[] | undefined;
 
-  /** `width`: how many texts an element has. */
+  /** `width` is the number of strings per element. */
   constructor(pages: Pages, width: number) {
     this.#pages = pages;
     this.#width = width;

@@ -1,18 +1,18 @@
 /**
- * A page of a large collection, as bytes:
+ * The binary layout of a B+ tree page in a large collection:
  *
- *     u8 0 │ text …                                          elements, each as many texts as the tree says
- *     u8 height │ u64 id, u32 elements below it, text low …  branches: other pages, which are this much lower
+ *     u8 0 │ text …                                          a leaf: elements of one or two texts each
+ *     u8 height │ u64 id, u32 elements below it, text low …  an inner page: one branch per child
  *
- * Texts are written as in `keyspace/record.ts`. `low` is a separator key: all keys under its branch are at least `low`,
- * and all keys under the previous branch are less. The `low` of the first branch is ignored.
+ * A text is a length-prefixed string (`keyspace/record.ts`). `low` is a separator key: all keys under its branch are at
+ * least `low`, and all keys under the previous branch are less. The `low` of the first branch is ignored.
  */
 import { invariant } from '../../../common/invariant.ts';
 import { putText } from '../../../common/util/short-copy.ts';
 import { Packed } from '../packed.ts';
 import type { Layout } from '../record.ts';
 
-/** Eight characters, one for each byte. */
+/** An eight-byte id, as a latin1 string. */
 export type PageId = string;
 
 export const PAGE_ID_BYTES = 8;
@@ -33,8 +33,8 @@ const BRANCHES_MIN = 8;
 export const HALF_MIN = 2;
 
 /**
- * Every change below a page rewrites it. So beyond this size, a page is split as soon as it has enough branches for
- * two.
+ * Beyond this size, a page is split as soon as it has enough branches for two pages, because any change below a page
+ * rewrites the whole page.
  */
 const HUGE_BYTES = 256 * 1_024;
 

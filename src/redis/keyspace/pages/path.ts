@@ -4,7 +4,7 @@ import { countWhile, type Packed } from '../packed.ts';
 import type { OpenPages } from './open-pages.ts';
 import { countAt, countBefore, type Page } from './page.ts';
 
-/** A page on the way to an element, and the place in it. */
+/** One step of a path: a page, the index within it, and the parent's step. */
 export interface Step {
   readonly page: Page;
   readonly place: number;

@@ -60,7 +60,7 @@ function raise(pages: OpenPages, root: Page, right: Branch): void {
   insertBranch(items, 1, right);
 }
 
-/** Removes the elements between these places. Pages that are removed entirely are not read. */
+/** Removes the subtree's elements from index `from` up to `to`. Pages that are removed entirely are not read. */
 export function cutBelow(pages: OpenPages, page: Page, from: number, to: number): void {
   const { height, items } = page;
   pages.change(page);
@@ -92,7 +92,7 @@ function drop(pages: OpenPages, { height, items }: Page, place: number): void {
   items.cut(place, place + 1);
 }
 
-/** Merges a page that has become small with the one before or behind it. */
+/** Merges a sparse page with its left or right sibling. */
 function merge(pages: OpenPages, above: Page, small: number): void {
   const branches = above.items;
   if (branches.size < 2 || !isSparse(pages.below(above, small))) return;
@@ -104,7 +104,7 @@ function merge(pages: OpenPages, above: Page, small: number): void {
   const low = height > 0 ? branches.textAt(place) : EMPTY;
   if (isOverfull(height, size + right.items.size, items.length + right.items.length + low.length)) return;
   items.append(right.items, 0);
-  // The first branch of the right page had no valid `low`. It gets that page's own, since no key under it is lower.
+  // The right page's first branch had no valid separator, so give it the separator of the right page itself.
   if (height > 0) setLow(items, size, low);
   setCount(branches, place - 1, countIn(left));
   branches.cut(place, place + 1);

@@ -1,4 +1,4 @@
-/** The elements of a tree or a record, in another order than the one in which they are stored. */
+/** A view of the elements of a tree or record in an order other than their storage order. */
 import { noteProgress } from '../../../common/progress.ts';
 import type { Packed } from '../packed.ts';
 import type { Visited } from './items.ts';

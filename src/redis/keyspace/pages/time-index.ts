@@ -1,11 +1,10 @@
 /**
- * The expiry times of the fields of a large hash: a second tree beside its elements, with two rows for each field that has one.
+ * The field expiry times of a large hash, kept in a separate index tree with two rows per expiring field:
  *
- *     00 key      → f64 time            `key`: of the field among the elements (`names.ts`)
+ *     00 key      → f64 time            `key` is the field's key in the main tree (`names.ts`)
  *     01 f64 key  → nothing             positive doubles sort as their bytes do
  *
- * So setting the first expiry time in a hash of a million fields rewrites none of them, and one search counts the
- * expired fields.
+ * So setting the first expiry time in a huge hash rewrites no fields, and a single lookup counts the expired fields.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
@@ -45,7 +44,7 @@ function bytesOf(time: number): Buffer {
   return bytes;
 }
 
-/** The rows for the fields of a record, in their order. */
+/** The index rows for a record's expiring fields, in sorted order. */
 export function* timeRowsOf(record: Packed): Iterable<Element> {
   const later: Buffer[] = [];
   for (const [key = EMPTY, bytes = EMPTY] of byName(record, (at) => bytesOf(timeInRecord(record, at)))) {
@@ -64,7 +63,7 @@ export class TimeIndex {
     this.#rows = rows;
   }
 
-  /** How many fields have a time. */
+  /** The number of fields that have an expiry time. */
   get size(): number {
     return this.#rows.size / 2;
   }
@@ -99,8 +98,8 @@ export class TimeIndex {
   }
 
   /**
-   * The keys of up to `countMax` fields that have expired by `time`. They are the earliest one and its neighbours by
-   * name, so they share pages. Returns undefined if expired fields are too rare for that.
+   * The keys of up to `countMax` fields that have expired by `time`: the earliest field, and expired fields that follow
+   * it in name order, and so share its pages. Returns undefined if expired fields are too sparse for this to pay off.
    */
   neighboursUpTo(time: number, countMax: number): readonly Buffer[] | undefined {
     const [first] = this.earliest(1);

@@ -53,7 +53,7 @@ export function copyOf(large: Large, pages: Pages, bytesMax: number): Buffer {
 
 export interface EntryPart {
   readonly entry: Entry;
-  /** The element with which the next part begins; 0: this was the last one. */
+  /** The index of the next part's first element; 0 after the last part. */
   readonly next: number;
 }
 

@@ -84,7 +84,7 @@ class TargetSocket implements Target {
   #tellIfWhole({ count, replies }: Asked): void {
     if (replies.length === count) return this.#tell();
     if (replies.length < count) return;
-    // With a reply too many, nobody knows which one belongs to which key.
+    // With too many replies, they cannot be matched to keys, so discard them all.
     replies.length = 0;
     this.close();
   }

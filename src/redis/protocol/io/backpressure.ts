@@ -1,8 +1,9 @@
 /**
- * How many commands a connection (`connection.ts`) may hand over now. That depends on how many are unanswered, and on how much of
- * its replies the client has not read. After a stall, half of the room must be free again.
+ * Flow control for one connection (`connection.ts`): decides how many commands it may dispatch now, based on its
+ * unanswered commands and unread replies. A stalled connection resumes only when it is below half its limits.
  *
- * A stranger, who has not logged in, is throttled: it gets one command at a time, in turn with the others, and must read its replies.
+ * A client that has not logged in (a "stranger") is throttled: it may send one command at a time, takes turns with
+ * other such clients, and must read its replies.
  */
 import { LARGE_COMMAND_BYTES } from '../admission.ts';
 import type { AnswerQueue } from '../answer-queue.ts';
@@ -14,15 +15,12 @@ import type { Inbox } from '../inbox.ts';
 import { LargeCommand, type LargeCommands } from './large-commands.ts';
 import type { ConnectionLimits, Open, Work } from './shared.ts';
 
-/**
- * The most output that late answers to a batch should produce. Their size is not known beforehand, so it is estimated from
- * recent ones.
- */
+/** The target limit for the total size of a batch's deferred replies, as estimated from recent replies. */
 const BATCH_OUTPUT_BYTES = 32 * 1024 * 1024;
 
 /**
- * Answers that take longer than this make the connection accept fewer commands at a time. Normally clients wait less;
- * in a failover they wait about this long.
+ * If replies take longer than this, the connection accepts fewer commands at a time. Normal replies are much faster; a
+ * failover takes about this long.
  */
 const LONG_MS = 1_000;
 
@@ -50,8 +48,8 @@ export class Backpressure {
   /** The bytes of push messages that may not have been read yet. */
   #pushed = 0;
   /**
-   * The largest unread push message. Two of this size are allowed beyond the limit: one being read while the next
-   * arrives.
+   * The size of the largest unread push message. Two such messages may exceed the limit, so that a client can read one
+   * while the next arrives.
    */
   #largestPushed = 0;
   #pace: Pace | undefined;
@@ -78,7 +76,7 @@ export class Backpressure {
     return this.#pace.admits();
   }
 
-  /** Whether a throttled client leaves too many replies unread. A smaller amount never stalls a connection. */
+  /** Whether a throttled client has too many unread replies. The threshold is the least that can cause a stall. */
   isHoarding(isStranger: boolean, outputBytes: number): boolean {
     return this.#isThrottled(isStranger) && outputBytes >= this.#deps.limits.outputPauseBytes / 2;
   }
@@ -87,16 +85,17 @@ export class Backpressure {
     return isStranger || this.#deps.limits.isPublic === true;
   }
 
-  /** The most that the next batch may have. What a stranger sends after AUTH is not read before that has been answered. */
+  /** The limits for the next batch. Before login a batch is one command, so nothing is parsed until AUTH has run. */
   batchMax(isStranger: boolean): { readonly commands: number; readonly bytes: number } {
     const commands = this.#isThrottled(isStranger) ? 1 : this.#commandsMax() - this.#answers.length;
     return { commands, bytes: this.#open.bytesMax - this.#answers.requestBytes };
   }
 
   /**
-   * Updates the admission of large commands. Call it when commands arrive or are answered. If the client has to wait,
-   * `resume` is called afterwards. Another server's link never waits: its command was admitted there, and many others
-   * are queued behind it. A blocked client keeps its admission only for the commands before the blocking one.
+   * Updates the admission control for large commands; call this when commands arrive or are answered. If the client
+   * must wait, `resume` is called when it is admitted. A connection from another server never waits: that server has
+   * already admitted the command, and many clients share the connection. For a blocked client, input after the blocking
+   * command is not counted.
    */
   noteLarge({ keptBytes, isBlocked }: Sender, isServer: boolean, resume: Work): void {
     const answers = this.#answers;
@@ -129,7 +128,9 @@ export class Backpressure {
     return length < this.#commandsMax() * share && requestBytes < this.#open.bytesMax * share;
   }
 
-  /** Whether the client has read enough for another answer, or cannot be expected to. */
+  /**
+   * Whether unread output allows another command to run. Also true if too much input is buffered to wait any longer.
+   */
   hasReader(outputBytes: number, isStalled: boolean): boolean {
     const { limits, holdings } = this.#deps;
     if (outputBytes < limits.outputPauseBytes * (isStalled ? 0.5 : 1)) return true;

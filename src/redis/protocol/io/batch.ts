@@ -1,4 +1,4 @@
-/** The commands that a connection has handed over, and how many of them the handler has claimed: answered or deferred. */
+/** The batch of commands that a connection is dispatching. A command is "claimed" once it is answered or deferred. */
 import { invariant } from '../../../common/invariant.ts';
 import type { WireRequest } from '../request.ts';
 import { micros } from './shared.ts';
@@ -38,7 +38,7 @@ export class Batch {
     return this.claimedAt - before;
   }
 
-  /** Returns how many were claimed. */
+  /** Ends the batch, and returns the number of claimed commands. */
   end(): number {
     const claimed = this.#claimed;
     this.#commands = NO_COMMANDS;

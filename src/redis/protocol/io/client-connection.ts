@@ -7,8 +7,8 @@
  * Invariants
  *   1. `closed` is called exactly once, whichever side ends the connection, and nothing is called after it.
  *   2. Complete replies are handed over before the connection ends.
- *   3. With a `login`, the first reply is the one to AUTH. It is not handed over, unless it is about the connection itself:
- *      then there will be no other.
+ *   3. With a `login`, the first reply belongs to AUTH, and is not passed to the handler. The exception is an error
+ *      other than WRONGPASS: it concerns the connection itself, and no further reply will come.
  */
 import { createConnection, type Socket } from 'node:net';
 import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
@@ -42,7 +42,7 @@ export interface Login {
   readonly password: string;
 }
 
-/** What a server may want before it serves a client. */
+/** The TLS options and credentials for connecting to a server. */
 export interface Entry {
   /** Undefined for an unencrypted connection. */
   readonly tls?: ConnectionOptions | undefined;
@@ -98,7 +98,7 @@ export class ClientConnection {
     return this.#socket.writableLength + this.#output.waitingBytes;
   }
 
-  /** Undefined if nobody has accepted the connection. */
+  /** The server's IP address; undefined until the connection is established. */
   get remoteAddress(): string | undefined {
     return this.#socket.remoteAddress;
   }
@@ -138,7 +138,7 @@ export class ClientConnection {
     this.#handler.closed(why);
   }
 
-  /** Returns what is to be handed over of the reply to AUTH. */
+  /** Handles the reply to AUTH. Returns it if the handler must see it, and otherwise an empty list. */
   #onLogin(reply: Buffer): readonly Buffer[] {
     this.#isLoggingIn = false;
     if (reply[0] !== SIGN.error) return [];
@@ -163,7 +163,7 @@ export class ClientConnection {
   }
 }
 
-/** If the log-in was refused, the server refuses everything else, too. The first refusal says why. */
+/** After a failed login, replaces each NOAUTH error with the login's error, which gives the real reason. */
 const told = (reply: Buffer, refusal: Buffer): Buffer => (startsWith(reply, NO_AUTH) ? refusal : reply);
 
 const UNKNOWN_AUTHORITY = "the server's certificate is signed by an authority that is not known here";

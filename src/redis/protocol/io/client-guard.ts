@@ -1,4 +1,4 @@
-/** Keeps the clients of a server to the limits that an operator has set (`../client-limits.ts`). Servers of the cluster have none. */
+/** Enforces the configured client buffer limits (`../client-limits.ts`). Other servers of the cluster are exempt. */
 import { SERVER } from '../../users/user.ts';
 import {
   type ClientLimits,

@@ -28,12 +28,12 @@ const CIPHERSUITES = 'TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:TLS_AE
 const CIPHERS = 'ECDHE+AESGCM:ECDHE+CHACHA20';
 
 /**
- * TLS 1.2 stays enabled, since servers always use it, with their own cipher. If clients may not use TLS 1.2, it has no
- * other cipher.
+ * The TLS options for a port shared by clients and servers. TLS 1.2 is always enabled, because servers use it with a
+ * PSK cipher. To forbid TLS 1.2 for clients, all its other ciphers are disabled.
  */
 function contextOf(rules: TlsRules): SecureContextOptions {
   const { passphrase, protocols = 'TLSv1.2 TLSv1.3', ciphers = CIPHERS, ciphersuites = CIPHERSUITES } = rules;
-  // A cipher excluded with `!` cannot be added again, and cipher lists often have `!PSK`, which servers need.
+  // Replace `!` with `-`: cipher lists often contain `!PSK`, which would permanently exclude the servers' cipher.
   const older = protocols.includes('1.2') ? [ciphers.replaceAll('!', '-')] : [];
   return {
     minVersion: MIN_VERSION,
@@ -67,9 +67,9 @@ type Certified = Pick<Server, 'setSecureContext'>;
 
 export class ClientTls implements Encryption {
   readonly isRequired: boolean;
-  /** Whether no client gets in without a certificate of its own. */
+  /** Whether every client must present a certificate. */
   readonly isMutual: boolean;
-  /** When the certificate that is shown expires, in milliseconds since 1970. Undefined if there is none. */
+  /** When the server's certificate expires, as a Unix time in ms. Undefined if there is no certificate. */
   expiresAt: number | undefined;
   /** A TLS server that does not listen, but is handed accepted connections. */
   readonly #server: Server;
@@ -155,7 +155,7 @@ export class ClientTls implements Encryption {
   }
 }
 
-/** Undefined without a secret: then the ports for clients do not speak TLS at all. */
+/** Sets up TLS for the client ports. Returns undefined, meaning no TLS, if there is no cluster secret. */
 export const clientTlsOf = (
   secret: ClusterSecret | undefined,
   settings: TlsSettings,

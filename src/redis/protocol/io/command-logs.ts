@@ -18,10 +18,13 @@ type Logged = Holder &
     readonly figures: CommandFigures | undefined;
   };
 
-/** Commands that are answered in place are timed together, and may take this long. A lower threshold needs the time of each. */
+/**
+ * Fast-path ("in place") commands are timed as a group, which may take this long. A slow log threshold below this
+ * requires timing each command.
+ */
 const TOGETHER_MS = 1;
 
-/** The maximum size of a command that is answered in place, and of its answer. */
+/** The maximum size of a fast-path command, and of its reply. */
 const IN_PLACE_BYTES_MAX = 8_192;
 
 /** The arguments of a placeholder request, which only holds back later answers. */
@@ -36,7 +39,7 @@ export class CommandLogs<Client extends Logged> {
     this.#deps = deps;
   }
 
-  /** Whether a threshold is so low that no commands may be answered together. */
+  /** Whether a log threshold is so low that the fast path must be skipped, so that each command is measured. */
   get needsEachCommand(): boolean {
     const { slowMs, largeRequests, largeReplies } = this.#deps.guard.limits;
     return slowMs < TOGETHER_MS || Math.min(largeRequests.bytes, largeReplies.bytes) < IN_PLACE_BYTES_MAX;
@@ -62,7 +65,7 @@ export class CommandLogs<Client extends Logged> {
   }
 
   /**
-   * Records the commands from `start` on, which were answered together. A slow run is reported under its first command.
+   * Records a group of fast-path commands that begins at offset `start`. A slow group is logged as its first command.
    */
   noteTogether({ bytes, at }: Input, start: number, tookMs: number): void {
     if (tookMs < this.#deps.guard.limits.slowMs) return;

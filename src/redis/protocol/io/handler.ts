@@ -10,13 +10,13 @@ export interface Handler<Connection> {
    */
   commands(connection: Connection, commands: readonly Request[]): void;
   /**
-   * Answers commands from the bytes in which they came, up to the first for which that is not possible. Returns how
-   * many. This is only asked while every earlier command has been answered.
+   * The fast path: answers as many commands as possible directly from the input buffer, and returns their number.
+   * Called only when all earlier commands have been answered.
    */
   answerInPlace?(connection: Connection, input: Input, output: Output): number;
   /**
-   * Takes one command from the bytes in which it came, if that is possible: announces it with `accept`, and answers or
-   * defers it. Returns whether it did.
+   * Tries to parse one command directly from the input buffer. On success, registers it with `accept`, answers or
+   * defers it, and returns true.
    */
   takeInPlace?(connection: Connection, input: Input): boolean;
   /**

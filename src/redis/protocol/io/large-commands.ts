@@ -28,19 +28,17 @@ export class LargeCommands {
   }
 }
 
-/** The large command or transaction of one connection, from its announcement to its answer. */
+/** One connection's large command or transaction, from when its size is known until it is answered. */
 export class LargeCommand {
   /** 0 while there is no large command. */
   bytes = 0;
   isWaiting = false;
   readonly #all: LargeCommands;
   readonly #applicant: Applicant;
-  /**
-   * The number of written answers at which the command is over. Undefined while the connection still holds its bytes.
-   */
+  /** The admission ends when this many answers have been written. Undefined while the command is still buffered. */
   #endsAt: number | undefined;
 
-  /** `resume` is called in the turn after the wait. */
+  /** If the connection has to wait, `resume` is scheduled when it is admitted. */
   constructor(all: LargeCommands, resume: Work) {
     this.#all = all;
     this.#applicant = () => {
@@ -50,8 +48,8 @@ export class LargeCommand {
   }
 
   /**
-   * Requests or updates the admission. `bytes`: all that the connection holds or has announced. `mayWait`: part of an
-   * argument is still unread.
+   * Requests admission, or updates the admitted size. `bytes` includes input that is announced but not yet received.
+   * `mayWait` is true if the connection can still be paused, because part of an argument is unread.
    */
   weigh(bytes: number, mayWait: boolean): void {
     const { admission } = this.#all;

@@ -1,6 +1,6 @@
 /**
- * Large replies to reads take turns, as large commands do. Many clients that ask at the same moment would otherwise get more than a
- * server may leave unread, and be cut off, however fast they read.
+ * Admission control for large replies to reads. Without it, many simultaneous reads would exceed the server's limit on
+ * unread output, and even fast clients would be disconnected.
  *
  *     the value is read ─► no room: it is dropped, and the command is held back ─► room ─► it is read again
  */

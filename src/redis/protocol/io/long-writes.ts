@@ -13,7 +13,7 @@ export class LongWrites {
   /** The bytes passed to `send` that have not been written to the sink yet. */
   waitingBytes = 0;
   readonly #sink: Sink;
-  /** The buffers queued behind the slice that is being written. Undefined while no slice is. */
+  /** The buffers queued behind the slice that is being written. Undefined if no sliced write is in progress. */
   #behind: Deque<Buffer> | undefined;
 
   constructor(sink: Sink) {
@@ -29,7 +29,7 @@ export class LongWrites {
     if (isFirst) this.#writeBehind(this.#behind);
   }
 
-  /** Writes up to the next whole slice, and goes on when the system has taken that. */
+  /** Writes queued buffers up to and including the next full slice, and continues once the OS has accepted it. */
   #writeBehind(behind: Deque<Buffer>): void {
     for (let next = behind.shift(); next !== undefined; next = behind.shift()) {
       this.waitingBytes -= next.length;

@@ -1,12 +1,11 @@
-/** How many clients there is room for: each needs an open file, and the system limits their number for each process. */
+/** Derives the maximum number of clients from the process' limit on open files. */
 import { readFileSync } from 'node:fs';
 
 import { CLIENTS_MAX } from '../../commands/limits.ts';
 
 /**
- * Bounds on the files reserved for other uses than clients, which get a quarter of the limit. A server needs about
- * fifty for itself, six for each other server, some for the dashboard and HTTP, and some for clients that are being
- * turned away.
+ * A quarter of the open-file limit, within these bounds, is reserved for uses other than clients. A server needs about
+ * 50 files for itself, 6 per other server, and some for the dashboard, HTTP, and clients being rejected.
  */
 const OWN_FILES_MIN = 96;
 const OWN_FILES_MAX = 512;

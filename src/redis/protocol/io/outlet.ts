@@ -1,6 +1,6 @@
 /**
- * The way out of a connection: passes on what has been written, and ends our side in such a way that the client can read
- * everything before the connection is gone.
+ * The output side of a connection: sends encoded replies to the socket, and closes it gracefully, so that the client
+ * can read everything first.
  *
  *     written ─► sent ─► end of our side ─► what still arrives is ignored for a while ─► closed
  *          └─► backlog ─┘ while the client does not read

@@ -5,9 +5,9 @@
  * `connection.ts` reads and answers a single connection. The handler runs the commands.
  *
  * Invariants
- *   1. There are at most `connectionsMax` clients at a time. Whoever gets no place (`places.ts`) gets an error and is
- *      closed, unless a client that has not logged in can be closed instead.
- *      With `maxclients` there are no more clients than that, not counting other servers (`surplus.ts`).
+ *   1. There are at most `connectionsMax` connections. A client that `places.ts` does not admit gets an error and is
+ *      disconnected, unless a client that has not logged in can be evicted instead. `maxclients` further limits the
+ *      clients, but not other servers (`surplus.ts`).
  *   2. `handler.closed` is called once for each `handler.opened`, also when the server closes.
  */
 import { type Address, hostIn, isLocal, isLoopback } from '../../../common/address.ts';
@@ -54,15 +54,15 @@ const MiB = 1024 * 1024;
 const quarterOfMemory = Math.min(1_024 * MiB, Math.floor(memoryLimitBytes / 4));
 
 /**
- * Together these are the most that clients can make a server keep: with 4 GiB or more, 2.1 GiB beside the data. Each kind
- * may exceed its limit by what arrives in one turn, and answers by a sixteenth.
+ * The default limits. Together they bound the memory that clients can tie up: 2.1 GiB on a server with at least 4 GiB.
+ * Each limit may be exceeded by one event-loop turn's input, and the limit on unread answers by 1/16.
  */
 export const respLimits: RespLimits = {
   connectionsMax: CLIENTS_MAX,
   commandsMax: 1_000,
   requestBytesMax: 4 * MiB,
   processRequestBytesMax: 64 * MiB,
-  // Room for three of the largest transactions at a time. With less memory these are smaller, too.
+  // Room for three maximum-size transactions. With less memory, the transaction limit shrinks as well.
   processGatheredBytesMax: quarterOfMemory,
   // A pipeline of 64 reads and 64 writes of the largest values, from a client that writes all before it reads.
   processUnreadBytesMax: quarterOfMemory,
@@ -73,7 +73,7 @@ export const respLimits: RespLimits = {
   request: requestLimits,
 };
 
-/** With little memory, a value that would not fit is refused as soon as its length has come. */
+/** Size limits scaled to this server's memory, so that an oversized value is refused as soon as its length is read. */
 const limitsForMemory = (): Partial<RespLimits> => ({
   largeBytesMax: scaledToMemory(VALUE_BYTES_MAX),
   request: {
@@ -87,10 +87,7 @@ const limitsForMemory = (): Partial<RespLimits> => ({
 /** How many connections the system may hold before we accept them, as in Redis. */
 const BACKLOG = 511;
 
-/**
- * The client's machine may vanish without closing the connection. It is asked after this time, and the connection is
- * closed after twice this time at most, as in Redis.
- */
+/** The idle time before TCP keepalive probes begin. As in Redis, a dead peer is detected within twice this time. */
 const KEEP_ALIVE_MS = 300_000;
 
 /** The longest keep-alive time that Linux accepts. */
@@ -105,7 +102,7 @@ const LAST_FILES = 16;
 const fewerClients = (files: number): string =>
   `there is room for ${clientsMaxOf(files)} clients instead of ${CLIENTS_MAX}, because this process may only have ${files} files open. Allow ${FILES_ENOUGH}: with ulimit -n, LimitNOFILE= in a unit of systemd, or --ulimit nofile= of Docker`;
 
-/** How long a client that is turned away has to read the reason, and how many may take their time. */
+/** How long a rejected client gets to read its error, and how many rejected clients may be connected at once. */
 const REFUSED_MS = 1_000;
 const REFUSED_MAX = 16;
 
@@ -367,9 +364,7 @@ class Clients {
     return [...this.connections.values()].filter(isClient).length >= max;
   }
 
-  /**
-   * Whether the connection has had enough time to log in. A younger one may be a server, or a client that is about to.
-   */
+  /** Whether the connection has had enough time to log in. A newer connection may be about to authenticate. */
   #isLingering(connection: RespConnection): boolean {
     return (
       !this.#surplus.has(connection) &&
@@ -429,7 +424,7 @@ class Clients {
   }
 
   #remove(connection: RespConnection): void {
-    // Whoever was expelled has been removed already when its socket closes.
+    // An evicted connection has already been removed by the time its socket closes.
     if (!this.connections.delete(connection.id)) return;
     this.#take(hostIn(connection.remoteAddress), -1);
     (this.#surplus.get(connection) ?? this.#deps.handler).closed(connection);

@@ -1,6 +1,7 @@
 /**
- * A connection that arrives when there are `maxclients` clients. Other servers of the cluster come to the same port and must
- * never be kept out, but only its first command shows whether it is one. Anybody else is refused then, in the words of Redis.
+ * Handles a connection that arrives when `maxclients` is reached. Other servers of the cluster use the same port, and
+ * must never be locked out. So the connection is kept until its first command shows whether it is from a server. If it
+ * is not, it gets Redis' usual error.
  */
 import { HANDSHAKE_MS_MAX } from '../../../common/io/cluster-secret.ts';
 import { Failure } from '../../../common/reply.ts';

@@ -1,5 +1,5 @@
 /**
- * A client's socket at a port that also speaks TLS. The first byte tells, since no command begins like a handshake.
+ * A client socket on a port that accepts both TLS and plain text. The first byte tells which the client uses:
  *
  *     0x16 ─► Node's TLS takes the connection over, and its bytes arrive here decrypted
  *     else ─► the plain socket goes on as it is, or the client is told to use TLS
@@ -35,7 +35,7 @@ export interface Encryption {
 
 export type Agreed = (encrypted: TLSSocket, isFromServer: boolean) => void;
 
-/** Refuses TLS, which a Unix socket does not need. Nobody can prove the secret there, so nobody counts as a server. */
+/** The `Encryption` of a Unix socket: refuses TLS. No peer there can prove the cluster secret, or count as a server. */
 export const noEncryption: Encryption = {
   isRequired: false,
   begin: (connection) => void connection.destroy(),

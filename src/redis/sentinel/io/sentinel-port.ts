@@ -48,7 +48,7 @@ export async function serveSentinel(options: SentinelPortOptions): Promise<Senti
   const { host, port, sockets, encryption, names, topology, failover, mayFailOver, password, log } = options;
   const refusals = new SeldomLine(log);
   const hangUps = new SeldomLine(log);
-  // As in Redis, a Sentinel without a password is open to other machines, too: it has nothing but addresses.
+  // As in Redis, a Sentinel without a password accepts remote clients, since it reveals only addresses.
   const accounts = new Accounts({
     passwords,
     isProtected: false,

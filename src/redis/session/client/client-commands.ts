@@ -1,6 +1,4 @@
-/**
- * CLIENT: the name of a connection, and information about the others.
- */
+/** The CLIENT command: configures the caller's connection, and lists or controls other connections. */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { killClients } from './client-kill.ts';
@@ -18,7 +16,7 @@ const badReason = new Failure('ERR CLIENT UNBLOCK reason should be TIMEOUT or ER
 const tooManyWords = ([, word]: readonly Buffer[]): Failure =>
   echoing(`ERR unknown subcommand or wrong number of arguments for '${textOf(word)}'. Try CLIENT HELP.`);
 
-/** Printable and without blanks, because names are between blanks in CLIENT LIST. */
+/** Whether the text is printable and has no spaces, since CLIENT LIST separates its fields with spaces. */
 const isAttribute = (bytes: Buffer): boolean => !/[^!-~]/.test(bytes.toString('latin1'));
 
 /** Names the connection. An empty name removes the old one. */
@@ -49,7 +47,7 @@ const onOrOff =
 
 type AboutOthers = (args: readonly Buffer[], self: Session | undefined, deps: SessionDeps) => Reply;
 
-/** The subcommands that a client of another machine can send, too. */
+/** The subcommands that act on other connections. Other servers may forward these on behalf of their clients. */
 const others: Readonly<Record<string, AboutOthers>> = {
   list,
   kill: killClients,

@@ -1,4 +1,7 @@
-/** The filters of CLIENT LIST and CLIENT KILL. A client must pass all of them; of a filter that is repeated, the last counts, but ids add up. */
+/**
+ * The filters of CLIENT LIST and CLIENT KILL. A client must match all filters. If a filter is repeated, the last
+ * occurrence wins, except that ID filters accumulate.
+ */
 import { hostIn } from '../../../common/address.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -17,7 +20,7 @@ export interface Asking {
   readonly deps: SessionDeps;
 }
 
-/** `isNot`: the filter has `NOT-` before its name, which errors repeat. */
+/** Parses a filter's value. `isNot` is set if the filter has the `NOT-` prefix, which error messages must include. */
 type Filter = (value: Buffer, asking: Asking, isNot: boolean) => Test | Failure;
 
 /** The client flags of Valkey. Some never occur here. */
@@ -120,7 +123,7 @@ function testOf(name: string, [value]: readonly Buffer[], asking: Asking, isNot:
   return filter === undefined || value === undefined ? syntaxError : filter(value, asking, isNot);
 }
 
-/** Adds these ids to `ids`, which has those of the same filter so far. */
+/** Adds `values` to `ids` (the ids from earlier occurrences of the filter), and returns a test for membership. */
 function idTestOf(values: readonly Buffer[], ids: Set<number>): Test | Failure {
   // An ID filter without ids must not select every client.
   if (values.length === 0) return syntaxError;

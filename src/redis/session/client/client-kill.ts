@@ -9,8 +9,8 @@ export const noSuchClient = new Failure('ERR No such client');
 const SKIP_ME = ['skipme', 'yes'].map((word) => Buffer.from(word));
 
 /**
- * `CLIENT KILL host:port` closes one connection. With filters, it closes those that pass them, and returns their number. Without
- * SKIPME, the client's own connection is not closed.
+ * `CLIENT KILL host:port` closes one connection. The filter form closes all matching connections and returns their
+ * number; by default it skips the caller's own connection.
  */
 export function killClients(
   [, , ...words]: readonly Buffer[],

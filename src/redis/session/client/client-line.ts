@@ -1,14 +1,14 @@
 /**
- * A client in one line, for CLIENT LIST, CLIENT INFO and ACL LOG: the fields of Valkey 9.1 in its order.
- * Libraries fail if one of them is missing.
+ * Formats a client as one line for CLIENT LIST, CLIENT INFO and ACL LOG. The fields and their order are those of Valkey
+ * 9.1, because client libraries fail if a field is missing.
  *
- * Some fields are always the same: sockets have no number here (`fd`), and a client's buffers have no spare room and no
- * parts of a fixed size (`qbuf-free`, `rbs`, `rbp`, `obl`).
+ * Some fields are constant: file descriptors are not exposed (`fd`), and client buffers have no spare capacity or
+ * fixed-size part (`qbuf-free`, `rbs`, `rbp`, `obl`).
  */
 import { textOf } from '../../commands/errors.ts';
 import type { Session, Standing } from '../session.ts';
 
-/** `command` names a refused command, which was not recorded as the client's last. */
+/** The client's line. Pass `command` to show a refused command, which is not recorded in `session.lastCommand`. */
 export function describe(
   session: Session,
   standing: Standing,
@@ -17,7 +17,7 @@ export function describe(
 ): string {
   const { channels, patterns, shardChannels, queued, queuedBytes, redirect } = standing;
   const { outputBytes } = session;
-  // `inputBytes` includes the kept bytes, but is updated only after a batch, so the difference can be negative.
+  // `inputBytes` includes `keptBytes`, but is updated only after a batch, so the difference can be negative.
   const inputBytes = Math.max(0, session.inputBytes - standing.keptBytes);
   const fields: readonly (readonly [string, string | number])[] = [
     ['id', session.id],
@@ -42,7 +42,7 @@ export function describe(
     ['rbs', 0],
     ['rbp', 0],
     ['obl', 0],
-    // All that waits for the client counts as one piece.
+    // All pending output is reported as a single list item.
     ['oll', outputBytes > 0 ? 1 : 0],
     ['omem', outputBytes],
     ['tot-mem', inputBytes + standing.keptBytes + outputBytes],
@@ -68,7 +68,7 @@ export const describeUnknown = (user: string, [command]: readonly Buffer[]): str
   'id=0 addr=?:0 laddr=?:0 fd=-1 name= age=0 idle=0 flags=N db=0 sub=0 psub=0 ssub=0 multi=-1 qbuf=0 qbuf-free=0 ' +
   `argv-mem=0 multi-mem=0 obl=0 oll=0 omem=0 tot-mem=0 events=r cmd=${textOf(command).toLowerCase()} user=${user}`;
 
-/** The clock may have been set back in the meantime. */
+/** Elapsed seconds, clamped to 0 in case the clock was set back. */
 const secondsSince = (thenMs: number, nowMs: number): number =>
   Math.max(0, Math.floor((nowMs - thenMs) / 1_000));
 

@@ -1,8 +1,8 @@
 /**
- * CLIENT PAUSE: for some time, no command runs, or none that writes. A client that sends one has to wait, with
- * everything that it sends after it.
+ * CLIENT PAUSE: suspends all commands, or only writes, for a given time. A client that sends a paused command waits,
+ * and so do all its later commands.
  *
- *     PAUSE 5000 WRITE ─► SET … ─► held back, its client is not read ─► time is over, or UNPAUSE ─► handed over again
+ *     PAUSE 5000 WRITE ─► SET … ─► held back, socket not read ─► timeout or UNPAUSE ─► dispatched again
  */
 import type { PauseState } from '../../../common/message/usage.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -26,7 +26,7 @@ export interface Pausable {
 }
 
 interface ClientPauseDeps {
-  /** In ms. Never goes back. */
+  /** A monotonic clock, in ms. */
   readonly now: () => number;
   /** Calls `then` once, after this many ms. */
   readonly after: (ms: number, then: () => void) => void;
@@ -66,7 +66,7 @@ export class ClientPause {
     return { leftMs, isForAll: this.#isForAll };
   }
 
-  /** Takes over the pause of another machine. */
+  /** Replaces the local pause state with that of another server. */
   adopt({ leftMs, isForAll }: PauseState): void {
     this.unpause();
     if (leftMs > 0) this.#extend(leftMs, isForAll);
@@ -149,7 +149,7 @@ export class ClientPause {
   }
 }
 
-/** UNPAUSE always runs, and so does a login. In Redis they wait like all others, so that nothing can end the pause. */
+/** CLIENT UNPAUSE and logins are never paused. (Redis does pause them, so there a full pause cannot be ended early.) */
 const leadsToUnpause = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
   name === 'auth' || name === 'hello' || (name === 'client' && isWord(word, 'unpause'));
 

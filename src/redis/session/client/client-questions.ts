@@ -1,6 +1,6 @@
 /**
- * The subcommands of CLIENT that concern the clients of all machines: what the others are asked, and how their answers and that of
- * this machine become one.
+ * The CLIENT subcommands that are broadcast to all servers. A `Spread` says how long to wait for the other servers, and
+ * how to merge their replies with the local one.
  */
 import { uncertain } from '../../../common/fault.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -9,7 +9,7 @@ import { isWord } from '../../commands/parse/word.ts';
 import type { Outcome, Question } from '../../pubsub/machines.ts';
 import { noSuchClient } from './client-kill.ts';
 
-/** How long a change waits for the other machines: longer than it takes to declare one dead. */
+/** How long KILL, PAUSE and the like wait for other servers. Exceeds the time needed to declare a server dead. */
 export const CHANGE_WAIT_MS = 5_000;
 
 /**
@@ -24,7 +24,7 @@ export interface Spread extends Pick<Question, 'waitMs' | 'isConclusive'> {
 
 export const unanswered = (silent: readonly string[]): string => `no answer from ${silent.join(', ')}`;
 
-/** Unless all have answered, the command may or may not take effect at the others. */
+/** Merges the replies if every server answered. Otherwise the command's outcome is reported as uncertain. */
 const ifAllAnswered =
   (merged: (answers: readonly Reply[]) => Reply): Spread['merged'] =>
   (own, { answers, silent }) =>
@@ -32,7 +32,7 @@ const ifAllAnswered =
       ? uncertain('unconfirmed', unanswered(silent))
       : (answers.find(isRefusal) ?? merged([own, ...answers]));
 
-/** A machine that does not have the client, or does not know the user yet, has nobody to close. */
+/** Whether a server's reply is a real error. "No such client" or "No such user" only means it had nothing to close. */
 const isRefusal = (answer: Reply): boolean =>
   answer instanceof Failure && !answer.text.startsWith('ERR No such ');
 
@@ -63,12 +63,12 @@ const byAddress: Spread = {
 };
 
 /**
- * How CONFIG REWRITE is spread. Each machine is told of the rewrite first, and answers with an error if it could not
- * write its file.
+ * How CONFIG REWRITE waits for the other servers. They have already been notified of the rewrite, and each replies with
+ * an error if it could not write its config file.
  */
 export const rewritten: Spread = everywhere;
 
-/** Undefined for a subcommand that concerns no other machine. */
+/** How to broadcast a CLIENT subcommand. Undefined if the subcommand is purely local. */
 export function spreadOf([, word = EMPTY, ...rest]: readonly Buffer[]): Spread | undefined {
   if (isWord(word, 'list')) return list;
   if (isWord(word, 'pause') || isWord(word, 'unpause')) return everywhere;
@@ -78,6 +78,6 @@ export function spreadOf([, word = EMPTY, ...rest]: readonly Buffer[]): Spread |
   return rest.length === 2 && isWord(rest[0] ?? EMPTY, 'id') ? byId : counted;
 }
 
-/** Whether this machine's reply is all there is to say: the command is wrong, or its one client was here. */
+/** Whether the local reply makes a broadcast unnecessary: the command is invalid, or its single target was local. */
 export const isFinal = ({ isConclusive }: Spread, own: Reply): boolean =>
   (own instanceof Failure && own !== noSuchClient) || isConclusive?.(own) === true;

@@ -1,4 +1,4 @@
-/** What the dispatcher (`../dispatcher.ts`) does to one client without looking at any other. */
+/** Helper functions of the dispatcher (`../dispatcher.ts`) that involve only a single client. */
 import { type Failure, OK } from '../../../common/reply.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
 import { type Client, type DispatcherConnection, type DispatcherOptions, isFromServer } from '../role.ts';
@@ -8,7 +8,10 @@ import { sync } from '../sync.ts';
 import { abortedBy } from '../transactions/exec-errors.ts';
 import type { Queued } from '../transactions/transaction.ts';
 
-/** `PIAZZA VISITOR address`. Anybody may give up authority, but only a server can attest an address. */
+/**
+ * `PIAZZA VISITOR address`: marks the connection as acting for a dashboard visitor. Any client may drop its privileges
+ * this way, but the browser's address is trusted only if it comes from a server.
+ */
 export function visit(client: Client, address: string): void {
   if (isFromServer(client) && /^[\w.:%-]{1,64}$/.test(address)) client.connection.name = `browser:${address}`;
   client.isVisitor = true;
@@ -34,7 +37,7 @@ export function refuseCommand(client: Client, { name }: CommandSpec, failure: Fa
 export const isPlain = ({ subscriptions, database, user, isNoTouch }: DispatcherConnection): boolean =>
   !isNoTouch && subscriptions === 0 && database === 0 && user?.mayDoAll === true;
 
-/** Takes the commands that have no ordinary answer. Returns false for any other. */
+/** Handles SHUTDOWN, SAVE and SYNC, which do not reply in the usual way. Returns false for any other command. */
 export function takeOverBy(
   connection: DispatcherConnection,
   { spec, args }: Queued,

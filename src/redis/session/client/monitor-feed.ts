@@ -3,9 +3,10 @@
  *
  *     a command ─► its line
  *     a script  ─► its line ─► answered ─► the lines of its commands, from where it ran (`script-traces.ts`)
- *     EXEC      ─► answered ─► the queued commands if they ran, each script with its own ─► its line
+ *     EXEC      ─► answered ─► the queued commands if they ran, including those of scripts ─► the EXEC line
  *
- * Later lines wait meanwhile, so they keep the order of the commands. No client waits for any of this.
+ * While a script or transaction is unanswered, later lines are buffered to preserve command order. The commands
+ * themselves are never delayed.
  */
 import { isUncertain } from '../../../common/fault.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -32,7 +33,7 @@ const PATIENCE_MS = 2_000;
 /** The commands that run at once, even between MULTI and EXEC. */
 const NEVER_QUEUED: readonly string[] = ['multi', 'exec', 'discard', 'watch', 'quit', 'reset'];
 
-/** A place in the order of lines. */
+/** A reserved position in the MONITOR output. */
 interface Place {
   readonly nowMs: number;
   /** Undefined until the lines are known. */
@@ -40,7 +41,7 @@ interface Place {
   isOverdue: boolean;
 }
 
-/** A command whose answer decides what is shown. */
+/** A script or EXEC whose lines cannot be shown until it has been answered. */
 interface Awaited {
   readonly client: object;
   readonly onAnswer: (hasRun: boolean) => void;
@@ -72,7 +73,7 @@ export class MonitorFeed {
   #add(client: Client, command: Queued): void {
     const { connection, transaction } = client;
     const { spec, args } = command;
-    // A command that was held back comes again.
+    // Skip queued commands, and commands already seen: a command that was held back is dispatched a second time.
     if ((transaction.isOpen && !NEVER_QUEUED.includes(spec.name)) || this.#awaited.has(args[0] ?? EMPTY))
       return;
     const queued = spec.name === 'exec' ? transaction.queued : [];

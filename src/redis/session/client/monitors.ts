@@ -1,12 +1,12 @@
 /**
- * MONITOR: the clients that see the commands of all others. A command is shown by the machine whose client has sent it
- * (`monitor-feed.ts`), which sends the line to those machines that have said that they have monitors.
+ * The clients that have run MONITOR. The server that receives a command formats its line (`monitor-feed.ts`), and sends
+ * the line to every server that has announced monitors. Servers exchange these items:
  *
  * | item | value |
  * | --- | --- |
- * | `monitors` | `yes` while the sender has any |
- * | `seen` | some lines, in RESP |
- * | `unseen` | none: the receiver was too slow for a line. It disconnects its monitors, as it does those that do not read |
+ * | `monitors` | `yes` while the sender has monitors |
+ * | `seen` | MONITOR lines, in RESP |
+ * | `unseen` | empty. Lines were dropped, so the receiver must disconnect its monitors |
  */
 import { isList, type Reply } from '../../../common/reply.ts';
 import { type Item, itemOf } from '../../pubsub/frames.ts';
@@ -15,12 +15,13 @@ import type { Session } from '../session.ts';
 import { ScriptTraces, traceNameOf } from './script-traces.ts';
 
 /**
- * How long to wait for a script's trace. The machine that ran it answers at once, unless its next script takes long.
+ * How long to wait for a script's trace (the commands that it called). The server that ran the script answers at once,
+ * unless it is busy with another script.
  */
 const TRACE_WAIT_MS = 10_000;
 
 export class Monitors {
-  /** Whether other machines hear of these monitors. */
+  /** Whether the local monitors are announced to other servers. */
   isShared = false;
   readonly #pubsub: PubSub;
   readonly #own = new Set<Session>();
@@ -32,7 +33,7 @@ export class Monitors {
     this.#pubsub = pubsub;
   }
 
-  /** Whether anybody wants to see the commands of this machine. */
+  /** Whether there is any monitor, on this server or another. */
   get areAny(): boolean {
     return this.#own.size > 0 || this.#machines.size > 0;
   }
@@ -54,7 +55,7 @@ export class Monitors {
     if (this.#own.delete(client)) this.#announce();
   }
 
-  /** `nowMs`: milliseconds since 1970. */
+  /** Sends the lines to all monitors, with the Unix time `nowMs` as their timestamp. */
   show(lines: readonly string[], nowMs: number): void {
     if (lines.length === 0) return;
     const time = (nowMs / 1_000).toFixed(6);

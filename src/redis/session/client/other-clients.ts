@@ -1,11 +1,11 @@
 /**
- * The clients of the other machines, where several are one Redis (protocol, M6). No list is replicated: a command runs here, with
- * its user's rights, and then the others are asked to run it too.
+ * Lets CLIENT and INFO cover the clients of all servers when several servers act as one Redis (protocol, M6). Client
+ * lists are not replicated. Instead, a command runs locally, under its user's ACL, and is then broadcast.
  *
  *     CLIENT LIST, KILL, UNBLOCK, PAUSE, UNPAUSE ─► here ─► at the others ─► one reply (`client-questions.ts`)
- *     INFO and logs, TRACKING … REDIRECT, EXEC   ─► the others are asked what it must know ─► here
+ *     INFO and logs, TRACKING … REDIRECT, EXEC   ─► fetch the needed state from the others ─► here
  *
- * The client's later commands wait meanwhile. `own-clients.ts` answers such questions.
+ * The client's later commands wait meanwhile. `own-clients.ts` is the receiving side of these requests.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, isList, OK, type Reply } from '../../../common/reply.ts';
@@ -101,8 +101,9 @@ export class OtherClients {
   }
 
   /**
-   * Completes the reply to a transaction, before that is answered or deferred. The reply waits until the others have done their
-   * part. It cannot be changed any more by then, so if one is silent the connection breaks, which means the same as `UNCERTAIN`.
+   * Wraps `finish` so that a transaction's commands are also broadcast. Call this before EXEC is answered or deferred.
+   * The reply is withheld until the other servers have answered. By then it can no longer be changed, so if a server
+   * does not answer, the connection is closed, which tells the client as much as `UNCERTAIN`.
    */
   finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish {
     if (!all.some((one) => isSpread(one) || resetQuestionOf(one) !== undefined)) return finish;
@@ -117,8 +118,8 @@ export class OtherClients {
   }
 
   /**
-   * Runs a transaction's command at the other machines, and returns its merged reply. The receipt counts the silent
-   * machines.
+   * Runs a transaction's command on the other servers, and returns its merged reply. `receipt` counts the servers that
+   * did not answer.
    */
   #complete(command: Queued, own: Reply, receipt: Receipt): Reply {
     const spread = spreadIn(command);
@@ -138,7 +139,7 @@ export class OtherClients {
     this.#machines.ask({ ...spread, words: this.own.questionOf(args) }, then);
   }
 
-  /** A machine that is silent resets its counts when the question reaches it. */
+  /** Broadcasts a reset of statistics. A timeout is ignored: a slow server still resets when the request arrives. */
   #spreadReset(command: Queued, then: () => void): void {
     const words = resetQuestionOf(command);
     if (words === undefined) then();

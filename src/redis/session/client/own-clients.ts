@@ -1,19 +1,19 @@
 /**
- * What this machine answers and tells the others about its clients (`other-clients.ts`). Only servers reach it, over the mesh, and
- * the rights of a client are checked at its own machine.
+ * Answers other servers' requests ("questions") about this server's clients; `other-clients.ts` sends them. They arrive
+ * only over the server-to-server mesh, and the sender has already checked its client's ACL.
  *
  * | question | answer |
  * | --- | --- |
- * | `client version subcommand …` | that of CLIENT. `version`: that of the asker's pause |
- * | `counts sections`, `counts details` | its report (`info/other-reports.ts`). Its new entries of logs are sent first |
+ * | `client version subcommand …` | the reply of CLIENT. `version` is the sender's pause version (see below) |
+ * | `counts sections`, `counts details` | statistics (`info/other-reports.ts`), sent after any new log entries |
  * | `reset-counts`, `reset-spikes event …` | OK, after CONFIG RESETSTAT or LATENCY RESET here |
  * | `rewritten` | OK or an error, once this machine has written its `redis.conf` |
  * | `trace name` | the lines for MONITOR of a script that has run here (`script-traces.ts`), or 0 |
  * | `is-blocked id` | 1 or 0 |
  * | `target id` | 1 if the client is here. It is then sent invalidations (`tracking/redirects.ts`) |
  *
- * A machine that starts or returns is told of the pause, by the item `pause`. Each PAUSE and UNPAUSE raises a version, so that one
- * which has missed the end of a pause does not bring it back.
+ * A server that starts or reconnects learns the CLIENT PAUSE state from the item `pause`. Every PAUSE and UNPAUSE
+ * increments a version, so that a server that missed an UNPAUSE cannot reinstate the pause.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
@@ -61,7 +61,7 @@ export class OwnClients implements Participant {
     dispatcher.pubsub.machines.join(this);
   }
 
-  /** The question that passes a CLIENT command on to the other machines, after it has run here. */
+  /** Builds the request that forwards a CLIENT command to the other servers, after it has run here. */
   questionOf([, ...words]: readonly Buffer[]): readonly Buffer[] {
     if (isAboutPause(words[0])) this.#pauseVersion += 1;
     return [...wordsOf('client', `${this.#pauseVersion}`), ...words];
@@ -93,7 +93,7 @@ export class OwnClients implements Participant {
     return Number(session !== undefined);
   }
 
-  /** Undefined for a question about a client. */
+  /** Answers a request about the server as a whole. Returns undefined for a request about a single client. */
   #aboutMachine(kind: Buffer, words: readonly Buffer[]): Reply {
     const dispatcher = this.#dispatcher;
     switch (textOf(kind)) {

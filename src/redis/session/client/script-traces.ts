@@ -1,9 +1,9 @@
 /**
- * The commands that scripts have called, as lines for MONITOR. They are kept where the script ran, until the machine of its client
- * fetches them (`monitor-feed.ts`). That is done only while somebody monitors.
+ * Script traces: the commands that a script called, as MONITOR lines. They are recorded only while there is a monitor,
+ * and stay on the server that ran the script until the client's server fetches them (`monitor-feed.ts`).
  *
- * An owner does not know whose script it runs. So a trace is found by the script and its arguments, and of equal ones the oldest
- * comes first.
+ * The server that runs a script does not know which client sent it. So traces are keyed by script and arguments, and
+ * traces with the same key are fetched oldest first.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { sha1 } from '../../lua/sha1.ts';

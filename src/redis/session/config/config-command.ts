@@ -1,4 +1,4 @@
-/** CONFIG: shows, takes and rewrites settings, and resets what INFO counts. */
+/** The CONFIG command: GET, SET, REWRITE and RESETSTAT. */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, Pairs, type Reply, Simple } from '../../../common/reply.ts';
 import { DATABASES_PRESET } from '../../commands/database.ts';
@@ -27,14 +27,14 @@ export const config: SessionCommand = ([, word = EMPTY, ...more], _, deps) => {
 
 function valueOf([name, value]: Named, { settings, accounts, databases }: SessionDeps): Buffer {
   if (name === REQUIREPASS) return Buffer.from(settings.passwords.inForceFor(accounts), 'latin1');
-  // Valkey does not show `n` beside `A`, although it counts.
+  // Valkey omits the flag `n` when it shows `A`, even though `n` is in effect.
   if (name === 'notify-keyspace-events') return Buffer.from(value.replace(/^An/, 'A'));
   return Buffer.from(name === 'databases' ? `${Math.max(1, databases ?? DATABASES_PRESET)}` : value);
 }
 
 /**
- * For a `CONFIG SET` that names `requirepass`: sets the other settings, and returns the `ACL SETUSER` that does the rest, or the
- * error. Undefined for any other command.
+ * Handles a `CONFIG SET` that includes `requirepass`: applies the other settings, and returns the `ACL SETUSER` command
+ * that changes the password, or an error. Returns undefined for any other command.
  */
 export function passwordChangeIn(
   { spec, args }: Queued,

@@ -1,6 +1,6 @@
 /**
- * What `CONFIG GET requirepass` shows. Users have only the hashes of their passwords. So a server remembers the last few that
- * were given as `requirepass`, and shows one only while it logs the user `default` in.
+ * The plaintext for `CONFIG GET requirepass`. ACL users store only password hashes, so the server remembers the last
+ * few `requirepass` values, and shows whichever is still a valid password of the user `default`.
  */
 import type { Accounts } from '../../users/accounts.ts';
 import { DEFAULT_USER } from '../../users/user.ts';
@@ -8,8 +8,8 @@ import { DEFAULT_USER } from '../../users/user.ts';
 export const REQUIREPASS = 'requirepass';
 
 /**
- * How many passwords are remembered. A change may fail or lose against another, which leaves an earlier password in
- * force.
+ * How many passwords are remembered. The newest may not be in force, since a password change can fail or lose a race
+ * with another.
  */
 const PASSWORDS_MAX = 8;
 

@@ -5,7 +5,7 @@ import type { Settings } from './settings.ts';
 
 export const LOGLEVEL = 'loglevel';
 
-/** Errors are always written, since they say why a server ends. */
+/** Maps each `loglevel` to our level. Even `nothing` logs errors, since they explain why a server exits. */
 const LEVELS: Readonly<Record<string, LogLevel>> = {
   debug: 'debug',
   notice: 'info',
@@ -22,7 +22,7 @@ export const loglevelFor = (level: LogLevel): Named => [
   Object.keys(LEVELS).find((name) => LEVELS[name] === level) ?? 'notice',
 ];
 
-/** Keeps the log at the level that the settings have. */
+/** Keeps the logger's threshold in sync with the `loglevel` setting. */
 export function followLoglevel(settings: Settings, threshold: Threshold | undefined): void {
   if (threshold === undefined) return;
   settings.follow(() => {

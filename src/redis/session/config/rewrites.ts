@@ -1,10 +1,12 @@
 /**
- * CONFIG REWRITE at all machines (protocol, M8). Each has a file of its own, and writes the same settings into it:
+ * Cluster-wide CONFIG REWRITE (protocol, M8). Every server writes the same settings into its own config file:
  *
  *     REWRITE ─► this machine's file ─► a rewrite with a new version ─► every other machine, also one that returns later
  *                                                                        └─► its file, unless that was edited afterwards
  *
- * Invariants: one write runs at a time, and none begins before the cluster's record of users and `maxmemory` is heard.
+ * Users and `maxmemory` come from the cluster's replicated metadata (the "record").
+ *
+ * Invariants: only one file write runs at a time, and none starts before the record has been received.
  */
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { echoing } from '../../commands/errors.ts';
@@ -12,9 +14,9 @@ import { echoing } from '../../commands/errors.ts';
 export type Named = readonly [name: string, value: string];
 
 export interface Rewrite {
-  /** The time of the CONFIG REWRITE in milliseconds, or more if an earlier rewrite has had that version. */
+  /** The time of the CONFIG REWRITE in ms, raised if necessary to exceed the previous rewrite's version. */
   readonly version: number;
-  /** The version of the cluster's record of users and `maxmemory`. A machine that knows only an older one waits. */
+  /** The record version at the time of the rewrite. A server with an older record waits before it writes. */
   readonly recordVersion: number;
   /** The settings to write, in case a machine has missed their CONFIG SET. Excludes what is in the cluster's record. */
   readonly values: readonly Named[];
@@ -27,11 +29,11 @@ export type Done = (failure: string | undefined) => void;
 
 /** The `redis.conf` of a machine. */
 export interface ConfigFile {
-  /** The last rewrite before this start, with the values that the configuration has now. */
+  /** The last rewrite before this process started, with the values of the current server configuration. */
   readonly last: Rewrite;
   /** Makes a new rewrite from the settings in force, for a client of this machine. */
   rewriteAfter(latest: Rewrite): Omit<Rewrite, 'recordVersion'>;
-  /** Whether somebody has changed the file since that CONFIG REWRITE. */
+  /** Whether the file has been edited since the given rewrite. */
   isEditedAfter(rewrite: Rewrite): boolean;
   /** Writes the values of `rewrite`, and the users and `maxmemory` of the cluster's record at `recordVersion`. */
   write(rewrite: Rewrite, done: Done): void;
@@ -49,12 +51,12 @@ export const replyOfRewrite = (failure: string | undefined): Reply =>
   failure === undefined ? OK : echoing(`ERR Rewriting config file: ${failure}`);
 
 export class Rewrites {
-  /** Called with each rewrite that is new here, so that it is shared with all servers. */
+  /** Called with each newly seen rewrite, to broadcast it to all servers. */
   onNew: (rewrite: Rewrite) => void = () => undefined;
   #latest = NO_REWRITE;
   /** The version of the last rewrite that was written here, has failed, or was older than the file. */
   #handled = 0;
-  /** -1 until the cluster's record is heard. */
+  /** The version of the record in force here; -1 until the first record arrives. */
   #recordVersion = -1;
   #file: ConfigFile | undefined;
   #isWriting = false;
@@ -84,7 +86,7 @@ export class Rewrites {
     this.#goOn();
   }
 
-  /** The users and `maxmemory` of this version are in force here. */
+  /** Notes that this version of the record is now in force here. */
   learnRecord(version: number): void {
     this.#recordVersion = version;
     this.#goOn();

@@ -1,6 +1,6 @@
 /**
- * The kinds of values that Redis' settings have. Each reader returns the normal form, in which CONFIG GET shows a value, or
- * what is wrong with it, in the words of Redis. No normal form is longer than what was read.
+ * Parsers for the values of Redis settings. Each returns the normal form that CONFIG GET shows, or Redis' error text.
+ * The normal form is never longer than the input.
  */
 import { memoryValueOf } from '../../../common/maxmemory.ts';
 import { type Integer, INTEGER_MAX, integerOf } from '../../commands/parse/integer.ts';
@@ -54,10 +54,10 @@ export const savePoints: Reader = (bytes) => {
   return /^([1-9]\d* \d+( (?!$)|$))*$/.test(value) ? { value } : { why: 'Invalid save parameters' };
 };
 
-/** What `A` stands for, in the order in which Redis shows it. */
+/** The keyspace event classes that the flag `A` stands for, in the order in which Redis shows them. */
 const ALL_EVENTS = 'g$lshzxetd';
 
-/** Which events clients want to hear of: `KEA` is `AKE`. */
+/** Parses `notify-keyspace-events`, and normalises the order of its flags: `KEA` becomes `AKE`. */
 export const events: Reader = (bytes) => {
   const letters = new Set(bytes.toString('latin1'));
   if ([...letters].some((letter) => !`A${ALL_EVENTS}KEmn`.includes(letter)))

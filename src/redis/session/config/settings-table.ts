@@ -1,7 +1,7 @@
 /**
- * The settings of Redis that CONFIG shows and takes, with the values that they have here: a line for each, and no code.
+ * The table of Redis settings that CONFIG GET and SET know, with their values in Piazza.
  *
- * A setting that is not here is unknown, unless it is in `tuning.ts` or the server names it itself (`settings.ts`).
+ * The only other known settings are those in `tuning.ts`, and those that a server passes to `settings.ts`.
  */
 import { INT_MAX, integer, oneOf, type Reader, savePoints, size, yesOrNo } from './setting-values.ts';
 import { CLIENTS_MAX, STRING_BYTES_MAX } from '../../commands/limits.ts';
@@ -11,7 +11,7 @@ import { POLICIES } from '../../../common/maxmemory.ts';
 type Idle = readonly [name: string, preset: string, read: Reader];
 
 /**
- * A setting with a fixed value. `less` lists values that are also accepted, because they ask for less than Piazza does
+ * A setting with a fixed value. `less` lists other accepted values, which ask for a weaker guarantee than Piazza gives
  * anyway.
  */
 type Fixed = readonly [
@@ -30,7 +30,7 @@ export const ZONE = 'availability-zone';
 
 /** Settings without effect here. Every value that Redis accepts is accepted and shown. */
 export const idle: readonly Idle[] = [
-  // How Redis keeps types that do not exist here.
+  // Redis encodings that Piazza does not have.
   ['list-compress-depth', '0', int],
 
   // Redis' persistence. Here a write is on disk before it is acknowledged, whatever these say.
@@ -103,7 +103,7 @@ export const idle: readonly Idle[] = [
   ['prefetch-batch-max-size', '16', integer(0, 128)],
 ];
 
-/** Settings that apply to the log (`loglevel.ts`) and the client ports. Every value that Redis accepts is accepted. */
+/** Settings that take effect in the logger (`loglevel.ts`) or the client sockets. All valid values are accepted. */
 export const followed: readonly Idle[] = [
   ['loglevel', 'notice', oneOf('debug', 'verbose', 'notice', 'warning', 'nothing')],
   ['tcp-keepalive', '300', int],

@@ -1,11 +1,11 @@
 /**
- * The settings of one server, as CONFIG shows and takes them. A value comes from the first of these that has one:
+ * One server's settings, for CONFIG GET and SET. The sources of a value, in order of precedence:
  *
- *     CONFIG SET at any server (`pubsub/shared-settings.ts`) ─► the file and the options ─► the table
+ *     CONFIG SET at any server (`pubsub/shared-settings.ts`) ─► config file and command line ─► defaults
  *
- * `maxmemory` with its policy is the cluster's, and `requirepass` is a password of the user `default`.
+ * `maxmemory` and its policy are stored in the cluster's metadata. `requirepass` is a password of the user `default`.
  *
- * Invariant: at most one value is kept for each line of the table, and none is longer than a number or a few words.
+ * Invariant: memory is bounded, since only known settings are stored, and each value is a number or a few words.
  */
 import { echoing, syntaxError, textOf } from '../../commands/errors.ts';
 import { matchesExactly } from '../../commands/glob.ts';
@@ -30,7 +30,7 @@ import {
 import { EVENTS, OUTPUT_LIMITS, tuned, type Tuning, tuningOf } from './tuning.ts';
 import { mergedOutputLimits } from './tuning-values.ts';
 
-/** A setting that can be set. Without a refusal, it takes every value. */
+/** A setting that CONFIG SET accepts. If `refusal` is absent, any valid value is allowed. */
 interface Settable {
   readonly read: Reader;
   readonly refusal?: string;
@@ -48,7 +48,7 @@ const presets: readonly Named[] = [...fixed, ...immutable, ...idle, ...followed,
 
 const tunedReaders: ReadonlyMap<string, Reader> = new Map(tuned.map(([name, , read]) => [name, read]));
 
-/** Undefined unless this is a name of a setting in `tuning.ts`. */
+/** The parser of a setting in `tuning.ts`; undefined for any other name. */
 export const tunedReaderOf = (name: string): Reader | undefined => tunedReaders.get(firstNameOf(name));
 
 export const OF_CLUSTER: readonly string[] = ['maxmemory', 'maxmemory-policy'];
@@ -68,14 +68,14 @@ export interface Live {
   readonly refusalOf?: (value: string) => string | undefined;
 }
 
-/** What `piazza-server` has from the configuration of a Redis. */
+/** The default values and live settings that `piazza-server` adds, based on its `redis.conf`. */
 interface TakenOver {
   readonly facts: readonly Named[];
   readonly live: Readonly<Record<string, Live>>;
 }
 
 export class Settings {
-  /** Called when a client of this server has set something, which all servers then share. */
+  /** Called when a local client has changed a setting, to broadcast the change to all servers. */
   onSet: (name: string, value: string) => void = () => undefined;
   tuning: Tuning;
   /** The path of this server's `redis.conf`; empty if it has none. */
@@ -109,7 +109,7 @@ export class Settings {
     this.tuning = this.#tuningNow();
   }
 
-  /** `follower` hears the tuning now, and whenever any setting may have changed. */
+  /** Calls `follower` with the current tuning, and again whenever a setting may have changed. */
   follow(follower: (tuning: Tuning) => void): void {
     this.#followers.push(follower);
     follower(this.tuning);
@@ -138,12 +138,12 @@ export class Settings {
     return this.#kept.keys();
   }
 
-  /** A client is about to make this the password of the user `default`. */
+  /** Remembers the plaintext of a password that a client is about to set for the user `default`. */
   notePassword(password: string): void {
     if (this.passwords.note(password) && this.passwords.areShared) this.onSet(REQUIREPASS, password);
   }
 
-  /** `tcp-keepalive`. 0: clients are never asked whether they are there. */
+  /** `tcp-keepalive`, in ms. 0 disables keepalive probes. */
   get keepAliveMs(): number {
     return Number(this.shownOf('tcp-keepalive')) * 1_000;
   }
@@ -167,7 +167,7 @@ export class Settings {
       .map((name) => [name, this.shownOf(firstNameOf(name))]);
   }
 
-  /** Takes `name value …` as a whole, or returns the first error. */
+  /** Applies all `name value` pairs atomically, or returns the first error. */
   set(words: readonly Buffer[]): Reply {
     const taken = this.#readAll(words, []);
     if (taken instanceof Failure) return taken;
@@ -223,19 +223,19 @@ export class Settings {
     }
   }
 
-  /** Takes what a configuration says. What a client has set, also at another server, stays in force. */
+  /** Applies values from the config file or command line. Values set by clients, on any server, take precedence. */
   startWith(given: readonly Named[]): void {
     for (const [name, value] of normalFormsOf(given))
       if (this.takes(name, value)) this.#put(this.#given, name, value);
   }
 
-  /** CONFIG REWRITE has written these settings, so their values count as a client's (M8). */
+  /** Marks settings as written by CONFIG REWRITE, so that they count as set by a client (M8). */
   noteRewritten(values: readonly Named[]): void {
     for (const [name] of normalFormsOf(values)) this.#rewritten.add(name);
     this.#retune();
   }
 
-  /** Takes what a client has set at another server. Returns false for a name or a value that is not known here. */
+  /** Applies a CONFIG SET made on another server. Returns false if the name or value is not valid here. */
   learn(typed: string, text: string): boolean {
     if (typed === REQUIREPASS) return this.passwords.note(text);
     const [found] = normalFormsOf([[typed, text]]);
@@ -246,7 +246,7 @@ export class Settings {
     return true;
   }
 
-  /** Tells whether this server can put a value in its normal form into force. */
+  /** Whether this server can apply the given normalised value. */
   takes(name: string, value: string): boolean {
     return this.#live?.[name] !== undefined || 'value' in this.#read(name, Buffer.from(value), false);
   }
@@ -302,7 +302,7 @@ export class Settings {
     return undefined;
   }
 
-  /** The value in its normal form, or why it is not taken. */
+  /** The value in its normal form, or the reason for rejecting it. */
   #read(name: string, bytes: Buffer, isFree: boolean): ParsedValue {
     const row = settable.get(name);
     if (row === undefined) return unchanged(this.shownOf(name), bytes);

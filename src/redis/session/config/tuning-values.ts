@@ -3,7 +3,7 @@ import { memoryValueOf } from '../../../common/maxmemory.ts';
 import type { ClientLimits, OutputLimit } from '../../protocol/client-limits.ts';
 import type { Reader } from './setting-values.ts';
 
-/** No sensible value is longer. */
+/** The maximum length of a value; far more than any sensible value needs. */
 const BYTES_MAX = 1_024;
 
 const wordsIn = (bytes: Buffer): readonly string[] | undefined =>
@@ -59,7 +59,7 @@ function numbersOf(name: string, value: string): readonly string[] {
   return words.slice(at + 1, at + WORDS_A_CLASS);
 }
 
-/** Classes that the later value does not name keep their limits. */
+/** Merges two `client-output-buffer-limit` values. Client classes missing from `later` keep their limits. */
 export const mergedOutputLimits = (before: string, later: string): string =>
   CLASSES.flatMap((name) => [name, ...numbersOf(name, `${before} ${later}`)]).join(' ');
 

@@ -1,4 +1,4 @@
-/** The settings of Redis that have an effect at every server, and what their values mean. */
+/** The Redis settings that take effect on every kind of server, and their parsed form, `Tuning`. */
 import { TRACKED_MAX } from '../tracking/tracked-keys.ts';
 import { INTEGER_MAX } from '../../commands/parse/integer.ts';
 import { isWord } from '../../commands/parse/word.ts';
@@ -13,7 +13,7 @@ import {
 } from '../../keyspace/encoding-limits.ts';
 import type { ClientLimits, SizeLog } from '../../protocol/client-limits.ts';
 
-/** Which events about keys clients are sent. */
+/** The setting that selects which keyspace notifications are sent. */
 export const EVENTS = 'notify-keyspace-events';
 
 export const OUTPUT_LIMITS = 'client-output-buffer-limit';
@@ -55,11 +55,12 @@ export const tuned: readonly (readonly [name: string, preset: string, read: Read
   ['stream-node-max-entries', `${ENCODING_LIMITS_PRESET.streamNode.entries}`, integer()],
   ['hll-sparse-max-bytes', `${ENCODING_LIMITS_PRESET.sparseBytes}`, size()],
   ['tracking-table-max-keys', `${TRACKED_MAX}`, integer()],
-  // Valkey is strict unless told otherwise. But Redis raises its version with nearly every release, and changes no earlier type.
+  // Valkey defaults to `strict`. We do not, because nearly every Redis release raises the RDB version without changing
+  // existing types.
   ['rdb-version-check', 'relaxed', oneOf('strict', 'relaxed')],
 ];
 
-/** A time of Infinity turns its feature off. */
+/** The parsed settings. A time threshold of Infinity disables its feature. */
 export interface Tuning {
   readonly lfu: Lfu;
   readonly slowLog: { readonly slowMs: number; readonly entriesMax: number };
@@ -87,9 +88,11 @@ const CLIENTS_BYTES_MIN = 128 * 1_024;
 type IsSet = (name: string) => boolean;
 
 /**
- * The effective `min-replicas-to-write`; undefined leaves `minCopies` in force. A `min-replicas-max-lag` of 0 turns the
- * guard off if a client set it, and leaves `minCopies` in force if it comes from a file. Setting another lag never
- * turns the guard off, even at a machine whose own file asks for no replicas.
+ * The effective `min-replicas-to-write`, or undefined if the cluster's `minCopies` applies.
+ *
+ * A `min-replicas-max-lag` of 0 disables the replica check if a client set it; if it comes from a config file,
+ * `minCopies` applies. Setting a non-zero lag never disables the check, even on a server whose config file requires no
+ * replicas.
  */
 function replicasToWriteOf(numberOf: (name: string) => number, isSet: IsSet): number | undefined {
   if (!isSet(REPLICAS_TO_WRITE) && !isSet(MAX_LAG)) return undefined;
@@ -98,7 +101,7 @@ function replicasToWriteOf(numberOf: (name: string) => number, isSet: IsSet): nu
   return isSet(REPLICAS_TO_WRITE) || count > 0 ? count : undefined;
 }
 
-/** `valueOf` gives any setting in its normal form, and `isSet` says whether that value is a client's. */
+/** Builds the tuning. `valueOf` returns a setting's normalised value; `isSet` says whether a client set it. */
 export function tuningOf(valueOf: (name: string) => string, isSet: IsSet): Tuning {
   const numberOf = (name: string): number => parseFloat(valueOf(name));
   const slowMicros = numberOf('slowlog-log-slower-than');

@@ -4,7 +4,7 @@ import type { BlockedClients } from '../../blocking/blocked-clients.ts';
 import { xxh64 } from '../../types/xxh3.ts';
 import type { InfoField } from './info.ts';
 
-/** The digest of each key, with 1 if its deletion ends a wait, and otherwise 0. */
+/** For each key that clients are blocked on: its hash, and 1 if deleting the key unblocks a client, otherwise 0. */
 export type BlockingKeys = readonly (readonly [digest: number, endsWithKey: number])[];
 
 /** The maximum number of keys in a report. Further keys count once for each machine. */

@@ -1,4 +1,4 @@
-/** What the clients of a process do, as it reports that to the leader. */
+/** The client statistics that a process reports to the leading coordination server. */
 import { publicCodeOf } from '../../../common/text/error-codes.ts';
 import {
   NAME_LENGTH_MAX,
@@ -19,8 +19,8 @@ export interface CountingDispatcher {
 export type ClientUsage = Pick<Usage, 'clients' | 'commands' | 'errors' | 'unknownCommands' | 'pause'>;
 
 /**
- * `behind` is a second dispatcher in the process, which gets commands from other servers. Those servers count their own
- * errors.
+ * Sums the statistics of the process' dispatchers. `behind` is an optional second dispatcher, which receives commands
+ * forwarded by other servers. Its errors are left out, because those servers already count them.
  */
 export function clientUsageOf(dispatcher: CountingDispatcher, behind?: CountingDispatcher): ClientUsage {
   const pause = [dispatcher, behind]

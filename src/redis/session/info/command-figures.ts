@@ -1,11 +1,11 @@
 /**
- * Counts what clients have asked: how often each command came, how long it took and how it ended. INFO shows it.
+ * Per-command statistics for INFO: calls, durations and errors.
  *
  * Time runs from a command's arrival to its answer, as for SLOWLOG, so it includes waiting for disks and other servers, but
  * not the time for which a client is blocked. The commands of a transaction are counted as they are queued.
  *
- * Everything is in arrays with a place for each command, because this is done for every command. Only a slave's plain reads
- * (`slave/serving/fast-path/plain-reads.ts`) add to them directly: they never become commands.
+ * For speed, the counters are arrays with one index ("place") per command. A slave's fast-path reads
+ * (`slave/serving/fast-path/plain-reads.ts`) bypass the dispatcher, and so update the counters directly.
  */
 import { checkCommand } from '../../commands/check.ts';
 import { commandOf, commands, type CommandSpec, subcommandOf } from '../../commands/registry.ts';
@@ -19,7 +19,7 @@ import type { InfoField, InfoSection } from './info.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 import { ResetCounts } from './reset-counts.ts';
 
-/** A place for each command, then one for each subcommand, and one for `PIAZZA …`. */
+/** The counter arrays list all commands first, then these subcommands, and finally `PIAZZA …`. */
 const subcommands: readonly CommandSpec[] = commands.flatMap((spec) => spec.subcommands ?? []);
 const placeOfSubcommand: ReadonlyMap<CommandSpec, number> = new Map(
   subcommands.map((spec, index) => [spec, commands.length + index]),
@@ -47,7 +47,7 @@ const NOT_RUN: ReadonlySet<string> = new Set([
   ...Object.entries(faults).flatMap(([code, { definite }]) => (definite ? [code] : [])),
 ]);
 
-/** The maximum number of distinct error codes counted: more than exist. */
+/** The maximum number of distinct error codes counted. Exceeds the number of built-in codes. */
 const CODES_MAX = 128;
 
 /**
@@ -59,7 +59,7 @@ const COMMAND_NAME = /^[a-z][a-z0-9._-]{0,31}$/;
 
 const MINUS = 0x2d;
 
-/** How much of an error is read: enough to tell it from others. */
+/** How many bytes of an error are decoded: enough to identify it. */
 const ERROR_BYTES_READ = 80;
 
 /** The client that sent a command. */
@@ -85,10 +85,10 @@ export class CommandFigures {
   /** The counts of errors that scripts have caught, by code. No client got them, so only INFO includes them. */
   readonly #caught = new Map<string, number>();
   readonly #unknown = new Map<string, number>();
-  /** Called for each error reply, so that the slave or gateway can draw conclusions from it. */
+  /** Called for each error reply, so that the slave or gateway can react to it. */
   onError: ((client: Caller, args: readonly Buffer[], text: string) => void) | undefined;
 
-  /** Hears of every answer while it is set. `raw`: the answer, if it was encoded already. */
+  /** If set, called for every reply. `raw` is the reply's RESP form, if already encoded. */
   onReply: ((args: readonly Buffer[], reply: Reply, raw: Buffer | undefined) => void) | undefined;
   /** How many commands scripts have called since the start. */
   callsOfScripts = 0;
@@ -148,7 +148,10 @@ export class CommandFigures {
       (this.#histograms[place] ??= new LatencyHistogram()).add(ms / calls, calls);
   }
 
-  /** A command was answered. `raw`: the answer, if it was encoded already. Returns the beginning of its text if it is an error. */
+  /**
+   * Counts an answered command. `raw` is the reply's RESP form, if already encoded. If the reply is an error, returns
+   * the start of its text.
+   */
   note(said: readonly Buffer[], tookMs: number, reply: Reply, raw: Buffer | undefined): string | undefined {
     const args = commandIn(said);
     this.onReply?.(args, reply, raw);
@@ -172,7 +175,6 @@ export class CommandFigures {
     if (replyBytes > largeReplies.bytes) this.largeReplies.add(command, replyBytes, largeReplies.entriesMax);
   }
 
-  /** Begins again at 0. */
   reset(): void {
     for (const figures of [this.#calls, this.#tookMs, this.#rejected, this.#failed]) figures.fill(0);
     this.#histograms.fill(undefined);

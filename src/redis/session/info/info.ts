@@ -49,7 +49,7 @@ export interface ProcessFacts {
   readonly dismissals: Readonly<Dismissals>;
   readonly commandsProcessed: number;
   readonly commandsPerSecond: number;
-  /** Bytes from and to clients since the start, and now in each second. */
+  /** Bytes read from and written to clients: the totals since startup, and the current rates. */
   readonly traffic: Traffic;
   readonly trafficPerSecond: Traffic;
   /** The socket implementation for clients: `epoll`, or `net` for Node's own. */
@@ -67,13 +67,13 @@ const DAY_SECONDS = 86_400;
 
 const zeros = (names: string): readonly InfoField[] => names.split(' ').map((name) => [name, 0]);
 
-/** Replicas follow the WAL, and not the backlog of a Redis. */
+/** Constant backlog fields. Piazza replicates through its WAL, and has no Redis replication backlog. */
 export const NO_BACKLOG: readonly InfoField[] = [
   ['second_repl_offset', -1],
   ...zeros('repl_backlog_active repl_backlog_first_byte_offset repl_backlog_histlen'),
 ];
 
-/** Dumps are written without a fork, and loaded before any client is served. */
+/** Fields that are always 0, because dumps are written without a fork and loaded before any client is served. */
 const NO_FORKS = zeros(
   'async_loading current_cow_peak current_cow_size current_cow_size_age rdb_last_cow_size aof_last_cow_size module_fork_in_progress',
 );
@@ -106,7 +106,7 @@ export function withExpiring(keyspace: Keyspace, reported: readonly ExpiringKeys
   });
 }
 
-/** What slaves count, and the field of each. */
+/** The key counters that slaves keep, each with its INFO field name. */
 const KEY_COUNTS = [
   ['expiredKeys', 'expired_keys'],
   ['expiredFields', 'expired_fields'],
@@ -137,11 +137,11 @@ export const evictionSections = (
   ['Stats', KEY_COUNTS.map(([count, field]) => [field, countOf(count)])],
 ];
 
-/** The common sections, with the additions of this program. Of two fields with one name, the later has the value. */
+/** Merges the common sections with a program's `extra` sections. If a field occurs twice, the later value wins. */
 export function infoSections(facts: ProcessFacts, extra: readonly InfoSection[]): readonly InfoSection[] {
   const found = new Map<string, InfoField[]>();
   for (const [name, fields] of [...commonSections(facts), ...extra]) {
-    // The fields of all modules have the same name.
+    // Do not deduplicate `Modules`: all its fields are named `module`.
     found.set(name, name === 'Modules' ? [...fields] : [...new Map([...(found.get(name) ?? []), ...fields])]);
   }
   return Array.from(found, ([name, fields]) => [name, name === 'Memory' ? withShares(fields) : fields]);
@@ -151,7 +151,7 @@ function commonSections(facts: ProcessFacts): readonly InfoSection[] {
   const uptimeSeconds = Math.floor(facts.uptimeMs / 1000);
   const server: readonly InfoField[] = [
     ['redis_version', REDIS_VERSION],
-    // As in Redis' own releases.
+    // Placeholder values, as in Redis' own release builds.
     ['redis_git_sha1', '00000000'],
     ['redis_git_dirty', 0],
     ['redis_build_id', facts.version],
@@ -236,7 +236,7 @@ const statsFields = (facts: ProcessFacts): readonly InfoField[] => [
   ['client_query_buffer_limit_disconnections', facts.dismissals.overInputLimit],
   ['client_output_buffer_limit_disconnections', facts.dismissals.overLimit],
   ['eventloop_duration_sum', Math.round(facts.activeMs * 1_000)],
-  // No Redis is a replica of this server. It has no forks, no threads for I/O, no idle sockets of MIGRATE and no defragmentation.
+  // Always 0: there are no Redis replicas, forks, I/O threads, cached MIGRATE sockets or defragmentation.
   ...zeros(
     'slave_expires_tracked_keys unexpected_error_replies io_threaded_reads_processed io_threaded_writes_processed',
   ),
@@ -250,7 +250,7 @@ const kibibytes = (bytes: number): string => (bytes / 1024).toFixed(2);
 
 const ALL_WORDS = new Set(['all', 'everything']);
 
-/** Sections that are only printed if somebody asks for them, or for all. */
+/** Sections that are printed only if requested by name, or with `all` or `everything`. */
 const SPECIAL = new Set(['commandstats', 'latencystats']);
 
 /**

@@ -1,4 +1,4 @@
-/** How long the calls of one command took, to within a sixteenth: each doubling of the time has sixteen buckets. */
+/** A latency histogram for one command. Each power of two has 16 buckets, so the relative error is at most 1/16. */
 const STEP_BITS = 4;
 const STEPS = 1 << STEP_BITS;
 

@@ -1,6 +1,6 @@
 /**
- * LATENCY: the commands that reached `latency-monitor-threshold`, as the events `command` and `fast-command`, and the
- * histograms of `latency-tracking`. Times are those of the slow log.
+ * The LATENCY command. It reports commands that reached `latency-monitor-threshold` (as the events `command` and
+ * `fast-command`), and the histograms of `latency-tracking`. Durations are measured as for the slow log.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Pairs, type Reply } from '../../../common/reply.ts';
@@ -12,7 +12,7 @@ import type { LatencyHistogram } from './latency-histogram.ts';
 /** The samples kept per event, as in Redis. */
 const SAMPLES_MAX = 160;
 
-/** A second since 1970, and the longest latency within it. */
+/** A Unix time in seconds, and the highest latency during that second. */
 type Sample = readonly [second: number, ms: number];
 
 export interface Spikes {
@@ -55,15 +55,15 @@ export class LatencyMonitor {
     this.#events.set(spikes.event, together(this.#events.get(spikes.event), spikes));
   }
 
-  /** Forgets these events, or all if none is named. Returns how many it had. */
+  /** Resets the named events, or all events if `names` is empty. Returns the number of events reset. */
   reset(names: readonly string[]): number {
     return (names.length > 0 ? names : [...this.#events.keys()]).filter((name) => this.#events.delete(name))
       .length;
   }
 
   /**
-   * The reply to `LATENCY LATEST`, `HISTORY`, `GRAPH`, `RESET` or `DOCTOR`. `isOn`: there is a threshold. `elsewhere`: the spikes
-   * of the other machines.
+   * The reply to `LATENCY LATEST`, `HISTORY`, `GRAPH`, `RESET` or `DOCTOR`. `isOn` says whether a threshold is set.
+   * `elsewhere` holds the other servers' spikes.
    */
   answer(args: readonly Buffer[], isOn: boolean, elsewhere: readonly Spikes[] = []): Reply {
     const all = new LatencyMonitor();
@@ -114,7 +114,7 @@ export class LatencyMonitor {
   }
 }
 
-/** The reply to `LATENCY HISTOGRAM name …`. A container stands for its subcommands. */
+/** The reply to `LATENCY HISTOGRAM name …`. A name such as `client` selects all of that command's subcommands. */
 export function histogramsReply(all: ReadonlyMap<string, LatencyHistogram>, words: readonly Buffer[]): Reply {
   const wanted = new Set(words.map((word) => textOf(word).toLowerCase()));
   const isWanted = (name: string): boolean =>

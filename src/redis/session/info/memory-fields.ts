@@ -1,4 +1,4 @@
-/** The section `Memory` of INFO. What Redis says of its allocator is said here of the heap of Node.js. */
+/** The `Memory` section of INFO. Redis' allocator fields describe the Node.js heap here. */
 type Field = readonly [name: string, value: string | number];
 
 /** In bytes. */
@@ -6,7 +6,7 @@ export interface MemoryFacts {
   /** The memory used in the heap and in buffers: now, and at startup. */
   readonly used: number;
   readonly atStart: number;
-  /** What the heap and the buffers have taken from the system, and how much of that is in memory. */
+  /** The memory that the heap and buffers have reserved from the operating system, and its resident part. */
   readonly taken: number;
   readonly takenResident: number;
   /** The resident size of the whole process: now, and at its peak. */

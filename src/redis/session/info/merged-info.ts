@@ -1,15 +1,15 @@
 /**
- * INFO where several machines are one Redis: one text from what each has seen.
+ * Merges the INFO of several servers that act as one Redis.
  *
- * | of | comes |
+ * | source | fields |
  * | --- | --- |
- * | all machines together | what counts clients, commands, errors and uses of keys |
+ * | the sum over all servers | counters of clients, commands, errors and key accesses |
  * | the master | the rest of `Memory`, `Stats` and `CPU`, and `Keyspace` |
- * | the machine that is asked | what names its process, its dumps, and what all know alike |
+ * | the server that received INFO | its process, its dumps, and values that are the same on every server |
  */
 import type { InfoField, InfoSection } from './info.ts';
 
-/** A machine says in its section `Piazza` whether it is the master. */
+/** The field of the `Piazza` section that says whether a server is the master. */
 export const IS_MASTER = 'is_master';
 
 export interface Heard {
@@ -37,7 +37,7 @@ export function mergedInfo(own: readonly InfoSection[], others: readonly Heard[]
   return own.map(([title, fields]): InfoSection => {
     const ofAll = all.map(({ sections }) => new Map(fieldsOf(sections, title)));
     if (LISTED.includes(title)) return [title, summedLists(ofAll)];
-    // This machine's replica knows the keys better than an old report does.
+    // For `Keyspace`, the local replica is more accurate than a stale report from the master.
     const isMasters = title === 'Keyspace' ? master?.isFresh === true : OF_MASTER.includes(title);
     const base = isMasters && master !== undefined ? fieldsOf(master.sections, title) : fields;
     return [title, base.map((field) => together(field, ofAll))];

@@ -5,16 +5,19 @@ import { redacted } from './redaction.ts';
 
 export interface Seen {
   readonly spec: CommandSpec;
-  /** Beginning with the command's name. */
+  /** The command's name and arguments. */
   readonly args: readonly Buffer[];
   /** The database that is selected after the command. */
   readonly database: number;
 }
 
-/** What stands for the address if a script has sent the command. */
+/** Shown instead of the client's address for a command called by a script. */
 export const FROM_SCRIPT = 'lua';
 
-/** The most that MONITOR shows at once. No connection accepts more, and more could exceed the maximum string length. */
+/**
+ * The size limit for one batch of MONITOR output. No connection buffers more, and more could exceed the maximum string
+ * length.
+ */
 export const SHOWN_BYTES_MAX = 64 << 20;
 
 export const bytesIn = (args: readonly { readonly length: number }[]): number =>

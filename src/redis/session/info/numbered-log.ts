@@ -1,16 +1,16 @@
 /**
  * The latest entries of a log that several machines write together: SLOWLOG, COMMANDLOG and ACL LOG (protocol, M9).
  *
- * A new entry gets a number above all that this machine has seen. Machines exchange their entries (`shared-logs.ts`), and sort
- * them by number and origin, so all come to the same list. A reset voids all numbers so far.
+ * A new entry is numbered above every entry that this server has seen. Servers exchange entries (`shared-logs.ts`) and
+ * sort them by number and origin, so they converge on the same list. A reset discards all entries numbered so far.
  */
 import type { Reply } from '../../../common/reply.ts';
 
 export interface LogEntry {
   readonly number: number;
-  /** The mesh name of the server that wrote the entry; empty where there are no other servers. */
+  /** The name of the server that wrote the entry; empty if there are no other servers. */
   readonly origin: string;
-  /** An entry replaces an earlier one of its origin with the same key. */
+  /** An entry replaces any earlier entry with the same origin and key. */
   readonly key: number;
   readonly fields: readonly Reply[];
 }
@@ -42,7 +42,7 @@ export class NumberedLog {
     return this.#next;
   }
 
-  /** Entries with lower numbers are void. */
+  /** The lowest valid entry number. Entries below it were discarded by a reset. */
   get floor(): number {
     return this.#floor;
   }
@@ -57,7 +57,7 @@ export class NumberedLog {
     this.onChange();
   }
 
-  /** An entry that comes twice, or after the one that replaces it, changes nothing. */
+  /** Inserts entries, ignoring duplicates and entries that have already been superseded. */
   merge(entries: readonly LogEntry[], entriesMax: number): void {
     for (const entry of entries) this.#insert(entry);
     if (entries.length > 0) this.#dropFirst(this.#entries.length - Math.min(entriesMax, ENTRIES_MAX));

@@ -1,8 +1,9 @@
 /**
- * What the other machines of one Redis have counted (`report.ts`). They are asked before each command that shows it.
+ * A cache of the other servers' statistics (`report.ts`), refreshed before each command that shows them.
  *
- * One question is under way at a time, and all commands that come meanwhile share the next. So a thousand clients that connect at
- * once, and each send INFO, cost the others little. A machine that is silent counts with its last report, until it is dead.
+ * Only one refresh is in flight at a time, and commands that arrive meanwhile share the next refresh. So a burst of
+ * INFO commands puts little load on the other servers. If a server does not answer, its last report is used until it is
+ * declared dead.
  */
 import { isList, type Reply } from '../../../common/reply.ts';
 import type { Machines } from '../../pubsub/machines.ts';
@@ -17,7 +18,7 @@ import { type Details, type Report, reportIn } from './report.ts';
  */
 const WAIT_MS = 400;
 
-/** The counts with which every answer begins. A machine of an earlier version answers with nothing else. */
+/** The counters at the start of every answer. Servers of an older version send only these, without the JSON report. */
 const COUNTS = ['connected_clients', 'blocked_clients', 'tracking_clients'];
 
 interface Known extends Heard {
@@ -65,7 +66,7 @@ export class OtherReports {
     return [...this.#known.values()].flatMap(({ details }) => details ?? []);
   }
 
-  /** Calls `then` once the reports have everything that the other machines know now, perhaps before this returns. */
+  /** Fetches fresh reports from the other servers and calls `then`, possibly synchronously. */
   refresh(needsDetails: boolean, then: () => void): void {
     this.#waiting.push(then);
     this.#needsDetails ||= needsDetails;

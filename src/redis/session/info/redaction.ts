@@ -7,7 +7,7 @@ const REDACTED = Buffer.from('(redacted)');
 
 const SECRET_SETTING = /pass|auth|secret/i;
 
-/** Longer than the name of any setting. */
+/** How many bytes of a setting's name are examined. No real name is longer. */
 const NAME_BYTES_MAX = 64;
 
 /** The number of MIGRATE's words before its options, which may contain a password. */

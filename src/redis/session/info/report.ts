@@ -1,4 +1,4 @@
-/** What a machine tells another one for INFO and LATENCY, as JSON. It has only what this machine has seen itself. */
+/** The JSON report of one server's local statistics, which it sends to other servers for INFO and LATENCY. */
 import { decoderOf } from '../../../common/message/json.ts';
 import { list, number, optional, record, REFUSED, type Shape, text } from '../../../common/wire/shape.ts';
 import type { BlockingKeys } from './blocking-keys.ts';

@@ -1,4 +1,4 @@
-/** The commands that show what has happened at a server, or reset that. */
+/** Classifies the commands that show or reset server statistics and logs, such as INFO, LATENCY and SLOWLOG. */
 import type { Clock } from '../../../common/runner.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { isWord } from '../../commands/parse/word.ts';
@@ -17,7 +17,7 @@ const REPORTING_SUBCOMMANDS: ReadonlyMap<string, string> = new Map([
   ['config', 'resetstat'],
 ]);
 
-/** These sections are the same everywhere, or are about the machine that is asked. Probes ask for them. */
+/** INFO sections that need no data from other servers. Health checks typically ask for these. */
 const OWN_SECTIONS = ['server', 'persistence', 'replication', 'cluster', 'modules', 'piazza'];
 
 /**
@@ -62,7 +62,7 @@ export function awaitsEarlierCommands(
   return seesThem && awaitsAnswers(connection, clock);
 }
 
-/** The question that repeats a reset at another machine. Undefined if the command resets no per-machine state. */
+/** The request that makes another server perform the same reset. Undefined if the command resets no local state. */
 export function resetQuestionOf(command: Queued): readonly Buffer[] | undefined {
   const { name } = command.spec;
   if (name === 'config' && isSubcommand(command, 'resetstat')) return [Buffer.from('reset-counts')];

@@ -1,20 +1,20 @@
 /** Implements `CONFIG RESETSTAT` for counters in INFO, by subtracting their values at the last reset. */
 import type { InfoSection } from './info.ts';
 
-/** The counters that cannot be zeroed, because they run since the start and have other users than INFO. */
+/** The counters that must not really be zeroed, because code other than INFO relies on their totals since startup. */
 const COUNTS =
   /^(keyspace_|expired_|evicted_|total_(net|connections|commands)_|rejected_|acl_|client_|eventloop_)/;
 
 export class ResetCounts {
   readonly #atReset = new Map<string, number>();
 
-  /** `sections`: as INFO shows them now. */
+  /** Records the current values as the new baseline. `sections` must be the output of `shown`. */
   reset(sections: readonly InfoSection[]): void {
     for (const [name, value] of sections.find(([title]) => title === 'Stats')?.[1] ?? [])
       if (COUNTS.test(name)) this.#atReset.set(name, (this.#atReset.get(name) ?? 0) + Number(value));
   }
 
-  /** The sections with what was counted since the last reset. */
+  /** The sections with the baseline subtracted from each counter. */
   shown(sections: readonly InfoSection[]): readonly InfoSection[] {
     return sections.map(([title, fields]) => [
       title,

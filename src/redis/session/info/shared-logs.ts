@@ -1,11 +1,12 @@
 /**
- * Brings the entries of logs (`numbered-log.ts`) to the other machines, so that they outlive the one that wrote them.
+ * Replicates SLOWLOG, COMMANDLOG and ACL LOG entries (`numbered-log.ts`) to the other servers, so that the entries
+ * survive the server that wrote them.
  *
  * | item | name | value |
  * | --- | --- | --- |
- * | `log` | that of the log | in RESP: the floor, then `[number, origin, key, fields]` for some entries |
+ * | `log` | the log's name | in RESP: the lowest valid number ("floor"), then each `[number, origin, key, fields]` |
  *
- * A first entry leaves at once. Those that follow are gathered for a moment, so a flood costs little more than at one machine.
+ * The first new entry is sent at once. Further entries are batched briefly, which keeps a flood of entries cheap.
  */
 import { isList, type Reply } from '../../../common/reply.ts';
 import { decodeReply } from '../../protocol/scanner.ts';
@@ -16,10 +17,7 @@ import type { LogEntry, NumberedLog } from './numbered-log.ts';
 
 const GATHER_MS = 20;
 
-/**
- * The maximum number of one log's entries that are sent at a time. Logs are rarely so long, and this many may take 8
- * MB.
- */
+/** The maximum number of entries sent at a time per log. Few logs are longer, and the entries may take up to 8 MB. */
 const SENT_MAX = 1_024;
 
 /** The number of entries per item, which keeps an item below a megabyte. */
@@ -53,7 +51,7 @@ export class SharedLogs {
     );
   }
 
-  /** Sends now what is being gathered. */
+  /** Sends the batched entries now. */
   flush(): void {
     for (const [name, from] of this.#unsent) {
       const log = this.#logs.get(name)?.log;
@@ -103,6 +101,6 @@ function entryIn(reply: Reply): readonly LogEntry[] {
   return [{ number, origin: origin.toString(), key, fields: fields.map(copyOf) }];
 }
 
-/** A slice would keep all of the input in memory. */
+/** Deep-copies a field, because a slice would keep the whole input buffer in memory. */
 const copyOf = (field: Reply): Reply =>
   isList(field) ? field.map(copyOf) : Buffer.isBuffer(field) ? Buffer.from(field) : field;

@@ -1,9 +1,9 @@
 /**
  * SLOWLOG and COMMANDLOG: the last commands that were slow, or had a large request or reply.
  *
- * In Redis, the time of a command is the time for which it kept the server busy. Here a command waits for disks and
- * other slaves, so its time is counted from its arrival to its answer. For a command that is answered at once, only its
- * own running time counts, and for one that was blocked, such as BLPOP, only the time since its last question to the owner.
+ * Redis measures how long a command kept the server busy. Here commands also wait for disks and other servers, so the
+ * duration runs from arrival to reply. For a command that is answered synchronously, only its execution time counts.
+ * For a blocked command such as BLPOP, only the time since its last request to the key's owner counts.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
@@ -33,7 +33,7 @@ export interface Logged {
 export class SlowLog {
   readonly log = new NumberedLog();
 
-  /** `amount`: microseconds or bytes. `entriesMax`: how many are kept. */
+  /** Adds an entry, and trims the log to `entriesMax`. `amount` is a duration in microseconds or a size in bytes. */
   add({ args, client, nowMs }: Logged, amount: number, entriesMax: number): void {
     const who = [
       Buffer.from(client.remoteAddress),

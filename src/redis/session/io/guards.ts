@@ -6,7 +6,7 @@ import type { Accounts } from '../../users/accounts.ts';
 type Tls = Pick<ClientTls, 'isMutual' | 'isRequired' | 'expiresAt'>;
 
 export function guardsOf(isExposed: boolean, accounts: Accounts, tls: Tls | undefined): Guards {
-  // Where TLS is required and there is no certificate, only servers get in.
+  // If TLS is required but no certificate is configured, no client can connect; only other servers can.
   const needsProof = tls !== undefined && (tls.isMutual || (tls.isRequired && tls.expiresAt === undefined));
   return {
     isExposed,

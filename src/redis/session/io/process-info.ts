@@ -12,7 +12,7 @@ import { now, wallNow } from '../../../common/io/clock.ts';
 import { residentBytes } from '../../../common/io/resources.ts';
 import type { RespServer } from '../../protocol/io/server.ts';
 
-/** The shortest time over which rates are computed. Until then the last ones are reported again. */
+/** The minimum interval over which rates are computed. Within it, the previous rates are reported again. */
 const RATE_MS_MIN = 1_000;
 
 type Clients = Pick<
@@ -31,12 +31,12 @@ const NO_CLIENTS = {
   traffic: { read: 0, written: 0 },
 };
 
-/** The connections of other servers, and their bytes. */
+/** The part of the connection and traffic counts that is due to other servers rather than clients. */
 export type ServersShare = Record<'accepted' | keyof Traffic, number>;
 
 const NO_SHARE: ServersShare = { accepted: 0, read: 0, written: 0 };
 
-/** What is counted since the start, or in each second. */
+/** Commands and traffic, either as totals since startup or as rates per second. */
 interface Counts extends Traffic {
   readonly commands: number;
 }
@@ -126,7 +126,10 @@ function heapFigures(): Pick<ProcessFacts['memory'], 'used' | 'taken' | 'takenRe
   };
 }
 
-/** Where `utime` and `cutime` are, counted from the field behind the name (proc_pid_stat(5)). The system's time follows each. */
+/**
+ * The indexes of `utime` and `cutime` among the fields after the process name (proc_pid_stat(5)). Each is followed by
+ * the matching system time.
+ */
 const OWN_TIMES = 11;
 const CHILDREN_TIMES = 13;
 
@@ -141,7 +144,7 @@ function timesIn(file: string, at: number): ProcessorTimes | undefined {
       .slice(at);
     return { user: Number(user) / TICKS_A_SECOND, system: Number(system) / TICKS_A_SECOND };
   } catch {
-    // Other systems have no such file, and INFO leaves the fields out.
+    // Only Linux has this file. Elsewhere INFO omits the fields.
     return undefined;
   }
 }

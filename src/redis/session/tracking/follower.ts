@@ -27,7 +27,7 @@ export class Follower {
   lastBlocked = 0;
   readonly prefixes = new Prefixes();
   readonly outbox: Outbox;
-  /** CLIENT CACHING applies to the next command, or to the transaction that begins with it. */
+  /** Set by CLIENT CACHING, which applies to the next command, or to a whole transaction if that command is MULTI. */
   #isNextSpecial = false;
   #isInExec = false;
   /** The commands of an open transaction that may read. */
@@ -112,9 +112,9 @@ export class Follower {
   }
 
   /**
-   * Notes that the client's command with this number has run. Earlier writes of other clients are reported now, so that
-   * `spare` cannot drop them. As in Redis, the exception is the write that serves a blocked command, which counts as
-   * part of that command.
+   * Notes that the client's command with this number has run. Invalidations for other clients' earlier writes are sent
+   * now, so that `spare` cannot drop them. They are not sent after a blocked command: as in Redis, the write that
+   * unblocked it counts as part of that command.
    */
   ran(number: number): void {
     if (this.isNoLoop && number !== this.lastBlocked) this.send();
@@ -122,8 +122,8 @@ export class Follower {
   }
 
   /**
-   * In `bcast` mode with NOLOOP, drops the invalidation of a key that the client itself wrote. Redis regards only the
-   * last write within one command.
+   * In `bcast` mode with NOLOOP, drops the pending invalidation of a key that the client itself wrote. As in Redis,
+   * only the key's last writer within one command matters.
    */
   spare(key: Key): void {
     for (const prefix of this.prefixes.matching(key)) {
@@ -133,7 +133,7 @@ export class Follower {
     }
   }
 
-  /** As in Redis, the gathered keys make one sorted message for each prefix. */
+  /** Sends the pending invalidations. As in Redis, `bcast` mode sends one message per prefix, with sorted keys. */
   send(): void {
     if (this.#changed.size > 0) {
       for (const [, keys] of [...this.#changed].sort(([a], [b]) => inOrder(a, b)))

@@ -1,10 +1,10 @@
 /**
- * The invalidations for one client that tracks, and their place among its replies.
+ * Queues the invalidation messages for one tracking client, and orders them relative to its replies.
  *
- *     GET k     SET k v                  GET k      what the client has sent at once
+ *     GET k     SET k v                  GET k      pipelined commands
  *     old       OK        invalidate k   v          a message follows the reply to the last command that has run
  *
- * Invariant: no message comes before a reply that may hold an older value, unless it comes again behind that reply.
+ * Invariant: if an invalidation is sent before a reply that may contain the old value, it is repeated after that reply.
  */
 import type { Mark } from '../../../common/mark.ts';
 import { Push, type Reply } from '../../../common/reply.ts';
@@ -19,11 +19,11 @@ export interface Client extends Listener {
   readonly id: number;
   /** Whether the connection is closing, and so gets no more messages. */
   readonly isClosing: boolean;
-  /** The mark of the current command, if it has one (`common/mark.ts`). */
+  /** The id of the current command for client-side caching, if any (`common/mark.ts`). */
   mark?: Mark | undefined;
   /** The number of the first answer that is not written yet. */
   readonly firstUnwritten: number;
-  /** Sends bytes that answer no command as soon as all answers before the one with this number have left. */
+  /** Sends a push message just before the reply numbered `answer`, once all earlier replies have been sent. */
   pushBefore(bytes: Buffer, answer: number): void;
 }
 
@@ -45,7 +45,7 @@ interface Command {
   readonly answer: number;
 }
 
-/** No answer has this number. */
+/** A reply number that means "no reply". */
 export const NOWHERE = -1;
 
 const INVALIDATE = Buffer.from('invalidate');
@@ -60,20 +60,20 @@ export class Outbox {
   target: Target | undefined;
   /** The id after REDIRECT; 0: none. */
   redirect = 0;
-  /** Whether a message has found no target. */
+  /** Whether an invalidation was lost because the redirect target had closed. */
   isBroken = false;
   readonly #client: Client;
   #messages: Names[] = [];
   /** The client's commands that come after the last one known to have run. */
   readonly #commands = new Deque<Command>();
-  /** The last answer to a read whose slave does not report when it runs. */
+  /** The reply number of the latest read whose execution the slave will not report, so that its order is unknown. */
   #unreportedRead = NOWHERE;
 
   constructor(client: Client) {
     this.target = this.#client = client;
   }
 
-  /** The client's next command has this number. */
+  /** Registers the client's next command under the given number. */
   begin(number: number, isUnreportedRead: boolean): void {
     const { nextAnswer: answer, firstUnwritten } = this.#client;
     const commands = this.#commands;
@@ -82,7 +82,7 @@ export class Outbox {
     if (isUnreportedRead) this.#unreportedRead = answer;
   }
 
-  /** Later messages follow the reply to the command with this number. */
+  /** Notes that the command with this number has run, so that later invalidations are sent after its reply. */
   ran(number: number): void {
     this.send();
     while ((this.#commands.at(0)?.number ?? Infinity) <= number) this.#commands.shift();
@@ -101,7 +101,7 @@ export class Outbox {
       for (const names of messages) target.invalidate(names);
     else if (target === undefined || target.isClosing) this.#sendBroken(messages.length);
     else if (target === this.#client) this.#push(bytesFor(target, messages, this.redirect !== 0));
-    // Messages on another connection cannot be put behind a reply on this one.
+    // Messages on another connection cannot be ordered relative to this client's replies.
     else redirectTo(target, messages);
   }
 
@@ -122,13 +122,13 @@ export class Outbox {
   }
 }
 
-/** Sends messages that are meant for another client. */
+/** Sends invalidations to a REDIRECT target. */
 export function redirectTo(target: Client, messages: readonly Reply[]): void {
   const bytes = bytesFor(target, messages, true);
   if (bytes !== undefined) target.pushFirst(bytes, NOWHERE);
 }
 
-/** In RESP2 only a subscriber can tell a message from a reply. */
+/** Encodes invalidations. In RESP2 only a subscribed REDIRECT target can receive them; others get undefined. */
 function bytesFor(target: Client, messages: readonly Reply[], isRedirected: boolean): Buffer | undefined {
   const { protocol, subscriptions } = target;
   if (protocol === 2 && !(isRedirected && subscriptions > 0)) return undefined;

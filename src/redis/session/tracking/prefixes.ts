@@ -1,8 +1,8 @@
 /**
  * The key prefixes of a client in BCAST mode.
  *
- * Invariant: the prefixes are sorted, and none begins with another. So only a text's neighbours can overlap with it.
- * The empty prefix, which a client gets by naming none, is kept separately and may coexist with them.
+ * Invariant: the prefixes are sorted, and no prefix starts with another. So a string can overlap only with its
+ * neighbours in sort order. The empty prefix (BCAST without PREFIX) is exempt, and is stored separately.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import type { Failure } from '../../../common/reply.ts';

@@ -1,6 +1,7 @@
 /**
- * Each slave reports in order, but on a link of its own. So when a key gets another owner, the new one's report of a change may
- * overtake the old one's report of a read. This file notices where that may have happened.
+ * Detects reordered reports in client-side caching. Each slave (a "source") reports reads and changes in order, but on
+ * its own connection. So when a key moves to a new owner, the new owner's report of a change may arrive before the old
+ * owner's report of an earlier read.
  */
 import type { Key, Slot } from '../../../common/ids.ts';
 import { slotOf } from '../../../common/slot.ts';

@@ -47,7 +47,7 @@ export class TrackedKeys {
     return readers;
   }
 
-  /** The oldest key if the table is too large. The caller must take it. */
+  /** The oldest key, if the table exceeds its limits. The caller must remove it with `take`. */
   surplus(): Key | undefined {
     const bytes = this.#bytes + this.items * READER_BYTES;
     if (this.size <= this.keysMax && bytes <= scaledToMemory(BYTES_MAX)) return undefined;

@@ -13,9 +13,9 @@ export type TrackingMode = 'all' | 'optin' | 'optout' | 'bcast';
 
 export interface TrackingOptions {
   readonly switches: ReadonlySet<Switch>;
-  /** For `bcast`: the beginnings of the keys whose changes are reported. */
+  /** In `bcast` mode, the key prefixes whose changes are reported. */
   readonly prefixes: readonly string[];
-  /** The client that gets the messages instead; 0: none. */
+  /** The id of the client to which invalidations are redirected; 0 if there is none. */
   readonly redirect: number;
 }
 
@@ -50,7 +50,7 @@ export function redirectIn(words: readonly Buffer[]): number | undefined {
   return options instanceof Failure || options.redirect <= 0 ? undefined : options.redirect;
 }
 
-/** `before`: the client's mode, if it tracks already. */
+/** The mode that the options select, or an error. `before` is the client's current mode, if tracking is already on. */
 export function modeOf(
   { switches, prefixes }: TrackingOptions,
   before: TrackingMode | undefined,

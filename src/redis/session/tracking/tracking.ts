@@ -1,12 +1,14 @@
 /**
- * Client-side caching (CLIENT TRACKING): tells clients that cache what they have read when it changes (protocol, M10 and M11).
+ * Client-side caching (CLIENT TRACKING): notifies clients when keys that they have read change (protocol, M10 and M11).
  *
  *     GET colour ─► marked ─► the slave reports the read ─► … a change ─► `invalidate colour`, once ─► no longer tracked
  *
- * A slave reports reads and changes in the order in which it has run them, so they are handled here as Redis handles them. Where
- * commands cannot be marked, the keys that they name are tracked from their arrival on.
+ * A command is tagged with an id (its "mark"). The slave that runs it reports reads and changes under that mark, in
+ * execution order, so they can be processed here just as in Redis. If a command cannot be marked, its key arguments are
+ * tracked from the moment it arrives. A `Follower` is a client with tracking on.
  *
- * Invariant: no cached value outlives the message about its change. If changes may have been missed, clients are told to forget all.
+ * Invariant: no stale value stays cached after its invalidation. If changes may have been missed, clients are told to
+ * flush their caches.
  */
 import { type Key, nameOf } from '../../../common/ids.ts';
 import { isModification, isReport, type KeyChange, RAN, READ } from '../../../common/key-change.ts';
@@ -25,15 +27,15 @@ import { TrackedKeys } from './tracked-keys.ts';
 export interface TrackingHost {
   /** This server's name in marks. Undefined while there may be slaves that do not support marks. */
   name(): string | undefined;
-  /** A client has begun or ceased to track. */
+  /** Called when a client has turned tracking on or off. */
   listen(): void;
 }
 
-/** Where changes were reported. */
+/** The sender of a batch of reported changes. */
 export interface Origin {
-  /** Names the slave. */
+  /** The name of the reporting slave. */
   readonly source: string;
-  /** Whether clients may read at followers. Otherwise what a follower reports concerns nobody: the owner reports it, too. */
+  /** Whether clients may read from replicas. If not, replicas' reports are ignored, since the owner's suffice. */
   readonly areFollowersRead: boolean;
 }
 
@@ -46,7 +48,7 @@ const isMarked = ({ kind, name }: CommandSpec, follower: Follower | undefined): 
 export class Tracking {
   host: TrackingHost = { name: () => undefined, listen: () => undefined };
   readonly followers = new Followers((count) => {
-    // While nobody tracks, no change is noted here, so what was read would stay for ever.
+    // With no tracking clients, changes are not reported, so entries would never leave the table.
     if (count === 0) this.#table.clear();
     this.host.listen();
   });
@@ -74,8 +76,8 @@ export class Tracking {
   }
 
   /**
-   * Called for each command before it runs. Returns its mark, if any. With `isByName` it gets none, and the keys that
-   * it names are tracked.
+   * Called before each command runs. Returns the command's mark, if any. With `isByName`, the command is not marked,
+   * and its key arguments are tracked instead.
    */
   notice(client: Client, spec: CommandSpec, args: readonly Buffer[], isByName = false): Mark | undefined {
     this.#evict();
@@ -89,8 +91,8 @@ export class Tracking {
       this.#noteNamed(client.id, named);
       return undefined;
     }
-    // A flush is not a single command at a slave, so it counts as run now. Its client sends nothing until it is
-    // answered.
+    // Slaves do not see FLUSHALL or FLUSHDB as one command, so treat it as run now. The client's later commands wait
+    // until it is answered.
     if (isFlush(spec)) follower?.outbox.ran(number);
     return isMarked(spec, follower) ? markOf({ server, client: client.id, number, isTracked }) : undefined;
   }
@@ -116,7 +118,9 @@ export class Tracking {
     this.#send();
   }
 
-  /** A marked command is answered, and no slave has reported it. Whatever it has read must not stay in a cache. */
+  /**
+   * Handles a marked command that was answered without a report. Its reads are unknown, so flush the client's cache.
+   */
   unreported(mark: Mark): void {
     const { client, number, isTracked } = markedBy(mark);
     const follower = isTracked ? this.followers.get(client) : undefined;
@@ -165,7 +169,7 @@ export class Tracking {
     const spared = writer?.isNoLoop === true ? writer : undefined;
     this.#sources.noteChange(key, source, this.#commands);
     this.#invalidate(key, spared);
-    // With BCAST, Valkey does not count what a script writes as its client's own.
+    // As in Valkey, BCAST with NOLOOP does not suppress invalidations for the writes of a client's own scripts.
     const author = isScriptMark(change.by) ? undefined : spared;
     for (const follower of this.followers.broadcast) {
       if (follower === author) follower.spare(key);

@@ -1,12 +1,12 @@
 /**
- * Effects of commands without keys that must be in force while the owner runs the transaction (protocol, L12). They begin before
- * the transaction is sent, and are taken back if it does not run.
+ * Some keyless commands in a transaction must already be in effect while the partition owner runs the commands on keys
+ * (protocol, L12). Their effects are applied before the transaction is sent, and undone if it does not run.
  *
  * | command | why |
  * | --- | --- |
- * | `SUBSCRIBE`, `PSUBSCRIBE` | others may answer its writes and messages at once |
+ * | `SUBSCRIBE`, `PSUBSCRIBE` | other clients may react at once to the transaction's writes and messages |
  * | `CLIENT TRACKING ON`, `CLIENT CACHING` | a key may change right after the transaction has read it |
- * | `CONFIG SET` | events, compact encodings and the threshold of scripts apply to its commands on keys |
+ * | `CONFIG SET` | keyspace events, encoding limits and the script time limit affect the commands on keys |
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { invariant } from '../../../common/invariant.ts';
@@ -35,8 +35,8 @@ export interface EarlyDeps {
 }
 
 /**
- * The settings that are applied early. Other clients see them meanwhile, so none has lasting effects, as `maxmemory`
- * would.
+ * The settings that may be applied early. They also affect other clients until undone, so settings with irreversible
+ * effects, such as `maxmemory`, are excluded.
  */
 const ON_KEYS =
   /^(notify-keyspace-events|busy-reply-threshold|lua-time-limit|\w+-max-(listpack|ziplist|intset)-\w+)$/;
@@ -57,7 +57,10 @@ export class EarlyEffects {
   readonly replies = new Map<number, Reply>();
   readonly #deps: EarlyDeps;
   readonly #plan: ExecPlan;
-  /** Only the owner knows what a script reads, and it reports all reads of a transaction or none. Other keys are tracked by name. */
+  /**
+   * If the transaction has scripts, the owner must report all its reads, since only the owner knows what a script
+   * reads. Otherwise the commands' key arguments are tracked.
+   */
   readonly #hasScripts: boolean;
   readonly #subscriptions = new Map<number, EarlySubscription>();
   /** The kinds and names of the early subscriptions, so that no message is buffered twice. */
@@ -72,8 +75,8 @@ export class EarlyEffects {
   }
 
   /**
-   * To be called before EXEC is deferred. With `isWatching` the transaction may well not run, so no other client should
-   * notice anything.
+   * Applies the early effects; call this before EXEC is deferred. With `isWatching`, the transaction may well abort, so
+   * settings, which other clients would notice, are not applied early.
    */
   begin(isWatching: boolean): void {
     if (!isWatching) this.#configure();
@@ -101,7 +104,7 @@ export class EarlyEffects {
     for (const command of this.#undoing) this.#deps.replyTo(command);
   }
 
-  /** The commands that run here, with their names, up to this place. */
+  /** Yields the commands before index `end` that run on this server, each with its index and name. */
   *#keyless(end: number): Generator<readonly [place: number, name: string, command: Queued]> {
     const { all, sources } = this.#plan;
     for (const [place, command] of all.slice(0, Math.max(0, end)).entries()) {
@@ -128,7 +131,8 @@ export class EarlyEffects {
         .slice(2)
         .flatMap((word, at) => (at % 2 === 0 ? textOf(word).toLowerCase() : []));
       if (name !== 'config|set' || !names.every((one) => ON_KEYS.test(one))) return;
-      // Unset `notify-keyspace-events` sends all events, and no CONFIG SET could restore that state to undo the change.
+      // While `notify-keyspace-events` is unset, all events are sent. No CONFIG SET can restore that state, so the
+      // change could not be undone.
       if (settings.wantedEvents === undefined && names.includes('notify-keyspace-events')) return;
       this.#runEarly(place, command, commandWith('config', 'set', ...settings.matching(names).flat()));
     }
@@ -178,7 +182,9 @@ export class EarlyEffects {
     return this.#deps.subscribers.tracking.notice(this.#deps.connection, spec, args, !this.#hasScripts);
   }
 
-  /** A channel is left out if the transaction publishes on it first: the client must not get that message. */
+  /**
+   * Subscribes early, except to channels that the transaction publishes to first: the client must miss that message.
+   */
   #subscribe(): void {
     const published = new Set<string>();
     for (const [place, name, { args }] of this.#keyless(Infinity)) {

@@ -1,11 +1,11 @@
-/** The errors of Valkey for commands that a transaction does not take, or does not run. */
+/** Valkey's errors for commands that cannot be queued or run in a transaction. */
 import { Failure } from '../../../common/reply.ts';
 import type { Denial } from '../../users/permission.ts';
 
 export const notInTransaction = (name: string): Failure =>
   new Failure(`ERR Command '${name}' not allowed inside a transaction`);
 
-/** The reply to an EXEC that is refused. Its transaction is over all the same. */
+/** The reply to a refused EXEC, which still discards the transaction. */
 export const abortedBy = ({ text }: Failure): Failure =>
   new Failure(`EXECABORT Transaction discarded because of: ${text.replace(/^ERR /, '')}`);
 

@@ -1,13 +1,13 @@
 /**
- * Works out, before a transaction runs, what its commands without keys mean for the commands on keys behind them (protocol, L12).
- * It changes nothing, since the transaction may not run.
+ * Plans an EXEC: works out how the transaction's keyless commands affect its later commands on keys, which run at the
+ * partition owner (protocol, L12). Planning has no side effects, since the transaction may not run.
  *
- * | command | what follows for the later commands on keys |
+ * | command | effect on later commands on keys |
  * | --- | --- |
  * | `SCRIPT LOAD`, `SCRIPT FLUSH` | `EVALSHA` goes to the owner with its text, or is answered `NOSCRIPT` |
  * | `FUNCTION LOAD`, `DELETE` … | the owner gets the command, too, and applies it to this transaction alone |
- * | `ACL SETUSER` | those that the client's user may no longer run are refused |
- * | `HELLO` | the owner is asked in RESP3 if any of them is answered in it |
+ * | `ACL SETUSER` | commands that the client's user may no longer run are refused |
+ * | `HELLO` | the owner must reply in RESP3 if any command's reply needs RESP3 |
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -37,12 +37,12 @@ export type Source =
   | { readonly kind: 'here' }
   | { readonly kind: 'known'; readonly reply: Reply };
 
-/** What the client's server has before the transaction. */
+/** The state of the client's server before the transaction runs. */
 export interface Known {
   readonly accounts: Accounts;
   readonly book: ScriptBook;
   readonly databases: number | undefined;
-  /** Whether the user has lost the right to a command since that was queued. */
+  /** Whether the user has lost permission for a command since it was queued. */
   readonly hasDenied: boolean;
 }
 
@@ -58,10 +58,10 @@ export class ExecPlan {
   protocol: Protocol;
   readonly #known: Known;
   #user: User | undefined;
-  /** The texts that the commands so far add to the script cache, by their digests. */
+  /** The scripts that the commands so far would add to the script cache, by SHA1. */
   readonly #texts = new Map<string, Buffer>();
   #isFlushed = false;
-  /** Changes of the libraries that the owner has not been given. */
+  /** FUNCTION commands that change libraries, and have not yet been added to `forOwner`. */
   readonly #changes: Queued[] = [];
 
   constructor(all: readonly Queued[], { protocol, user }: Session, known: Known) {

@@ -1,6 +1,7 @@
 /**
- * The commands of a transaction as bytes. A word as a `Buffer` takes a hundred bytes besides its own, and a transaction may have
- * millions. So a command is packed when it is queued, goes to the owner as it is, and has words only while it runs.
+ * A compact encoding of a transaction's commands. Each `Buffer` has about 100 bytes of overhead, and a transaction may
+ * have millions of arguments ("words"). So a command is packed when it is queued, sent to the owner in packed form, and
+ * unpacked only while it runs.
  *
  *     command   u16 database │ u32 words │ word …
  *     word      u32 length │ bytes
@@ -20,11 +21,10 @@ import type { CommandSpec } from '../../commands/registry.ts';
 const HEAD_BYTES = 2 + 4;
 const LENGTH_BYTES = 4;
 
-/** The sizes of the buffers that commands share. They start small, since most transactions are. */
+/** The size range of the buffers that commands are packed into. Buffers start small, as most transactions are small. */
 const ROOM_BYTES_MIN = 256;
 const ROOM_BYTES_MAX = 1 << 20;
 
-/** Where something is in a buffer. */
 interface ByteRange {
   readonly bytes: Buffer;
   readonly from: number;
@@ -85,7 +85,7 @@ export class Packer {
   }
 }
 
-/** The bytes of these commands, in pieces that can be arguments. What is packed already is not copied. */
+/** The packed commands, split into pieces small enough to send as arguments. Already packed commands are not copied. */
 export function piecesOf(commands: readonly Part[]): readonly Buffer[] {
   const packer = new Packer();
   const pieces: Buffer[] = [];
@@ -108,7 +108,7 @@ export function piecesOf(commands: readonly Part[]): readonly Buffer[] {
   return pieces;
 }
 
-/** A command of a client, which nobody has checked. */
+/** A client's command that has not been validated or packed. */
 export interface Unpacked {
   readonly database: number;
   readonly words: readonly (Buffer | string)[];

@@ -1,4 +1,4 @@
-/** Queues the commands of a client's transaction, and hands the steps for the owner to the slave or the gateway. */
+/** Queues the commands of a client's transaction, and passes WATCH and EXEC on to the slave or gateway. */
 import { databaseFrom } from '../../commands/database.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
 import type { Key } from '../../../common/ids.ts';
@@ -23,7 +23,7 @@ interface QueueingDeps<C> {
   readonly others:
     | { finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish }
     | undefined;
-  /** Runs a command that has been let through, and answers it. */
+  /** Runs and answers a command that has passed all checks. */
   answer(client: C, spec: CommandSpec, request: Request): void;
   /** The reply to a command that needs no key. */
   replyTo(client: C, command: Queued): Reply;
@@ -51,8 +51,8 @@ export class Queueing<C extends Client> {
 
   #holdsSteps(client: C): boolean {
     const { connection, transaction } = client;
-    // Wait before the transaction runs: its messages would wait for earlier answers, which never come if the client
-    // leaves.
+    // If the transaction publishes, wait for the client's earlier replies first. Otherwise its messages would wait for
+    // those replies, which never come if the client disconnects.
     const publishes = transaction.queued.some(({ spec }) => isPublish(spec));
     if (publishes && awaitsAnswers(connection, this.#options.clock)) return true;
     return transaction.queued.some(
@@ -93,7 +93,7 @@ export class Queueing<C extends Client> {
       step.kind === 'watch'
         ? (theirs: Reply) => transaction.onWatched(step.watch, theirs)
         : all && this.#finishOf(client, all);
-    // The reply has its place before the commands run, so the client's own messages come behind it.
+    // Reserve the reply's position before the commands run, so that messages the client publishes to itself follow it.
     if (step.kind === 'alone') connection.defer().answer(finish?.([]));
     else if (finish !== undefined && all?.some(isSelect) === true) this.#finishFirst(client, step, finish);
     else this.#role.onTransaction(client, step, finish);
@@ -167,7 +167,7 @@ export class Queueing<C extends Client> {
     });
   }
 
-  /** Notes how much is kept for the client between its commands. */
+  /** Updates the memory accounted to the client for its transaction and subscriptions. */
   weigh({ connection, transaction }: C): void {
     connection.keptBytes = transaction.weight + this.#dispatcher.subscribers.weightOf(connection);
   }

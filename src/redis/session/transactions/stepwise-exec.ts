@@ -1,11 +1,11 @@
 /**
- * EXEC of a transaction with commands that change the connection, or must be confirmed by other servers (protocol, L12).
+ * Runs EXEC in steps, if the transaction changes connection state or needs other servers' confirmation (protocol, L12).
  *
- *     plan ─► early effects ─► the owner runs the commands on keys ─┬─► the others, one after the other ─► one reply
- *                                                                   └─► it has not run them: early effects are taken back
+ *     plan ─► early effects ─► the owner runs the commands on keys ─┬─► keyless commands, in order ─► one reply
+ *                                                                   └─► aborted: early effects are undone
  *
- * Each step is taken as if the client had sent it, with the connection's answers diverted (`protocol/diversion.ts`). The client's
- * later commands wait meanwhile, and its messages queue up behind the reply.
+ * Each step runs as if the client had sent it, but its reply is captured (`protocol/diversion.ts`). Meanwhile the
+ * client's later commands wait, and push messages for it are queued behind the EXEC reply.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { isList, NO_LIST, type Reply } from '../../../common/reply.ts';
@@ -32,7 +32,7 @@ const STEPWISE: ReadonlySet<string> = new Set(
   ),
 );
 
-/** Commands without keys that only concern their connection. They are not run for one that has ended. */
+/** Commands that affect only their own connection, and so are skipped if it is closing. */
 const OF_CONNECTION = /^(p?subscribe|client\|tracking)$/;
 
 /** Decoding a queued command's arguments is costly, so that is done only for commands with subcommands. */
@@ -87,7 +87,7 @@ export class StepwiseExec {
     const theirs = yield* this.#atOwner();
     if (!isList(theirs)) {
       this.#early.takeBack();
-      // RESP3 has one null for all types.
+      // A RESP3 null has no type, so turn it back into a null array.
       return { reply: theirs ?? NO_LIST };
     }
     const parts: Buffer[] = [Buffer.from(`*${this.#plan.all.length}\r\n`)];

@@ -3,9 +3,9 @@
  *
  *     WATCH k ─► remembered by the owner     MULTI ─► SET k … ─► GET k … ─► EXEC ─► one write for the owner, or nothing
  *
- * All keys must be in one partition. So a transaction is one entry in one log: it takes effect as a whole, and nobody sees
- * half of it. Commands without keys, such as PING and PUBLISH, are answered by the server with the client's connection,
- * after the rest has run (see also `stepwise-exec.ts`). This file only queues commands. It does not know who owns the slot, or run anything.
+ * All keys must be in one partition, so a transaction is one entry in one log: atomic and isolated. Keyless commands,
+ * such as PING and PUBLISH, run on the client's server after the rest (see also `stepwise-exec.ts`). This file only
+ * queues commands; it neither routes nor runs them.
  */
 import { OR_LESS, scaledToMemory } from '../../../common/memory-limit.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -53,7 +53,7 @@ export type Step =
       /** All commands in order, if some of them are not on keys. */
       readonly all?: readonly Queued[];
     }
-  /** None of these commands needs an owner. */
+  /** Run these commands locally: none of them uses a key. */
   | { readonly kind: 'alone'; readonly all: readonly Queued[] };
 
 /** The steps that the owner of the slot carries out. */
@@ -64,10 +64,10 @@ const execAlone = new Failure('ERR EXEC without MULTI');
 const discardAlone = new Failure('ERR DISCARD without MULTI');
 const aborted = new Failure('EXECABORT Transaction discarded because of previous errors.');
 
-/** Scripts that need no key run anywhere. */
+/** The slot for a transaction whose scripts use no key. Any slot would do. */
 const ANY_SLOT = slotOf(key(EMPTY));
 
-/** What a queued command takes besides its bytes. */
+/** The memory overhead of a queued command. */
 const COMMAND_BYTES = 64;
 
 export interface TransactionLimits {
@@ -106,7 +106,7 @@ const reply = (what: Reply): Step => ({ kind: 'reply', reply: what });
 
 export class Transaction {
   readonly watching = new Watching();
-  /** Whether the user has lost the right to a command since that was queued. */
+  /** Whether the user has lost permission for a command since it was queued. */
   hasDenied = false;
   readonly #partitions: () => number;
   readonly #limits: () => TransactionLimits;
@@ -122,7 +122,7 @@ export class Transaction {
   #slot: Slot | undefined;
   #isWatchLost = false;
 
-  /** `partitions`: how many the cluster has, as far as that is known. */
+  /** `partitions` returns the cluster's partition count, as far as it is known. */
   constructor(partitions: () => number = () => SLOTS, limits = (): TransactionLimits => TRANSACTION_LIMITS) {
     this.#partitions = partitions;
     this.#limits = limits;
@@ -148,8 +148,8 @@ export class Transaction {
   }
 
   /**
-   * Handles a command. Undefined if it has nothing to do with a transaction and should run as usual. `number` must be a
-   * new one, for a WATCH. `refusalOf` returns an error if commands on a slot cannot be queued here.
+   * Handles a command. Returns undefined if it is unrelated to transactions and should run as usual. `number` is a
+   * fresh id, used if the command is WATCH. `refusalOf` returns an error if a slot's commands cannot be queued here.
    */
   take(
     taken: Taken,
@@ -303,8 +303,8 @@ export function isOnKeys(command: Queued): boolean {
 }
 
 /**
- * The reply to EXEC if not all commands are on keys. The owner has answered those that are (`theirs`). The others run
- * now, and their replies are put in place. If the owner did not run the transaction, they do not run either.
+ * The reply to an EXEC that includes keyless commands. `theirs` has the owner's replies to the commands on keys. The
+ * keyless commands run now, and their replies are interleaved. If the owner aborted the transaction, they are skipped.
  */
 export function answerOfAll(
   all: readonly Queued[],

@@ -1,4 +1,7 @@
-/** The keys that one connection watches. The owner knows whether they were written; here they have numbers, one for each WATCH. */
+/**
+ * The keys that one connection watches. The partition owner detects writes to them. This file only tracks the watches,
+ * each identified by the number of its WATCH command.
+ */
 import { fault } from '../../../common/fault.ts';
 import type { Key, Slot } from '../../../common/ids.ts';
 import { OR_LESS, scaledToMemory } from '../../../common/memory-limit.ts';
@@ -6,7 +9,7 @@ import { noteProgress } from '../../../common/progress.ts';
 import type { Failure } from '../../../common/reply.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 
-/** What a watched key takes besides its bytes. */
+/** The memory overhead of a watched key. */
 const KEY_BYTES = 128;
 
 export const watchWeightOf = ({ length }: Key): number => KEY_BYTES + length;
@@ -27,8 +30,8 @@ interface Watch {
   readonly slot: Slot;
   isRefused: boolean;
   /**
-   * Whether a later WATCH of the same keys was answered OK on the strength of this one. It then stays their watch, even
-   * if it is refused.
+   * Whether a later WATCH of the same keys was answered OK because this watch covered them. If so, this watch is never
+   * replaced, even if the owner refuses it.
    */
   isReliedOn: boolean;
   /** Whether the client no longer needs the watch. */
@@ -36,7 +39,7 @@ interface Watch {
 }
 
 export class Watching {
-  /** Hears which watches the owner of the slot can forget. */
+  /** Called with the numbers of the watches that the slot's owner may discard. */
   onUnwatched: (slot: Slot, numbers: readonly number[]) => void = () => undefined;
   /** Each watched key, with the first WATCH that named it and was not refused. */
   #byKey = new KeyMap<Watch>();
@@ -55,8 +58,8 @@ export class Watching {
     const weight = fresh.reduce((sum, key) => sum + watchWeightOf(key), this.#weight);
     if (weight > watchedBytesMax()) return tooMany;
     this.#weight = weight;
-    // A key keeps its first WATCH. If it were watched again, a new owner would take the current value for the original
-    // one.
+    // A key keeps its first WATCH. Watching it again after a failover would make the new owner treat the current value
+    // as the original.
     const unwatched = keys.filter((key) => this.#watchOf(key)?.isRefused !== false);
     if (unwatched.length === 0) {
       for (const watch of keys.map((key) => this.#watchOf(key))) if (watch) watch.isReliedOn = true;

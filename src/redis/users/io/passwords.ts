@@ -1,4 +1,4 @@
-/** Hashes passwords as Redis does, so that its users files can be taken over, and makes new ones. */
+/** Generates passwords, and hashes them as Redis does, so that Redis ACL files work unchanged. */
 import { createHash, randomBytes } from 'node:crypto';
 
 import type { Accounts, Passwords } from '../accounts.ts';
