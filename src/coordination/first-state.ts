@@ -21,7 +21,7 @@ import { noSums } from './reporting/sums.ts';
 import type { Closing, State, Timed } from './state.ts';
 import { noSicknesses } from './health/signs.ts';
 
-/** Stages from the journal that stay as they are until the slave registers again. */
+/** The slave stages that are restored from the journal. Slaves in any other stage start as `suspect`. */
 const KEPT_STAGES: ReadonlySet<Stage> = new Set(['dead', 'draining']);
 
 const epochsIn = (journal: Journal): Pick<State, 'lostEpochs' | 'intentions' | 'removals'> => ({
@@ -109,7 +109,8 @@ const unheard = (slaves: readonly SlaveRecord[]): ReadonlyMap<SlaveId, SlaveReco
 function awaitSlaves(state: State, { silent }: Journal): void {
   const { now } = state;
   for (const { id: slave, store, boot, stage, isGivenUp = false } of state.view.slaves.values()) {
-    // A slave is journaled as dead only if it has stepped down, was given up, or has another history. Its rejoin grace begins again.
+    // The journal records a slave as dead only if the slave has stepped down, was forgotten by an operator, or has a
+    // log that conflicts with the cluster's history. Restart the grace period in which the slave may rejoin.
     if (stage === 'dead') {
       noteStop(state.grace, slave, now);
       if (isGivenUp) endGrace(state.grace, slave);
@@ -156,12 +157,12 @@ const neverGivenOut = (
 ): readonly (readonly [Partition, Closing])[] =>
   configurations.flatMap(
     ({ epoch: number }, index) =>
-      number === 0 ? [[index as Partition, { since, reader: undefined }] as const] : [], // An index of configurations.
+      number === 0 ? [[index as Partition, { since, reader: undefined }] as const] : [], // Indexed by partition.
   );
 
 /**
- * The slaves in the journal. A journal from before the number of slaves was limited may list more than a view can hold.
- * In that case, slaves without partitions are removed; the live ones register again.
+ * The slaves in the journal. A journal written by an older version may list more than `MEMBERS_MAX`. In that case,
+ * slaves without partitions are removed, and register again if they are alive.
  */
 function listed({ slaves, configurations, intentions }: Journal): {
   readonly slaves: readonly SlaveRecord[];

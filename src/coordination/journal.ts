@@ -1,14 +1,14 @@
 /**
- * The metadata log (journal): what must be durable before anyone is told of it, as records of an ordered store.
+ * The record format of the metadata log (journal): the cluster state that must be durable before it is announced.
  *
- *     m              the format, which tells the feature version of the cluster, its id, settings, the last number given out, stores whose disk failed
- *     p │ u16        a partition: its configuration, its intention, if there is one (N1), and the members that it has removed (N6)
+ *     m              the head: format (feature version), cluster id, settings, last assigned epoch, failed stores
+ *     p │ u16        a partition: its epoch and members, any pending change ("intention", N1), removed members (N6)
  *     s │ id         a slave: its store, its last start, its addresses
  *     e │ u48        an event, by its number; only the newest are kept
  *     b              when the last backup finished; earlier versions copy this record without reading it
- *     a              how far the archive reaches; likewise
+ *     a              the progress of `piazza-archive`; earlier versions copy this record, too
  *     h              the secret from which the keys of heartbeats are derived
- *     u              the users, as lines of a users file, the libraries of functions, `maxmemory`, a move, and how often they have changed
+ *     u              ACL users, function libraries, `maxmemory` and migration state, with one version number
  *
  * Each record has a checksum. Only one coordination server at a time can open a journal: the directory is locked.
  */
@@ -37,7 +37,7 @@ export interface Journal {
   /** The ranges of epochs that forced quorums have skipped (J13). */
   readonly lostEpochs?: readonly LostEpochs[] | undefined;
   readonly failedStores: readonly StoreId[];
-  /** The time of this start of the coordination server, for earlier versions. */
+  /** When this run of the coordination server started. Only older Piazza versions use the value. */
   readonly start: number;
   /** This server's name, if there are several. Not stored. */
   readonly server?: string;
@@ -49,13 +49,13 @@ export interface Journal {
   readonly configurations: readonly Configuration[];
   readonly intentions: readonly (readonly [Partition, Intention])[];
   readonly removals?: readonly (readonly [Partition, Removals])[];
-  /** Oldest first, without gaps. */
+  /** The cluster's recent events, oldest first and numbered without gaps. */
   readonly events: readonly ClusterEvent[];
   /**
    * The secret from which heartbeat keys are derived, in hex. Undefined in journals from before heartbeats were signed.
    */
   readonly heartbeatSecret?: string;
-  /** Undefined if there has never been a user other than `default` without a password. */
+  /** The ACL users and other cluster-wide settings. Undefined while they all still have their initial values. */
   readonly users?: UsersRecord;
   /** When the last backup finished, in milliseconds since 1970. Undefined if there has been no backup. */
   readonly lastBackupAt?: number;
@@ -70,14 +70,14 @@ export interface AskedMaxmemory extends Maxmemory {
 export interface UsersRecord {
   readonly version: number;
   readonly lines: readonly string[];
-  /** The texts of the libraries of functions, with a character for each byte. Left out if there are none. */
+  /** The source code of the function libraries, one character per byte. Absent if there are no libraries. */
   readonly libraries?: readonly string[] | undefined;
   /** The progress of loading a Redis dump. Absent if no machine has found a dump. */
   readonly dump?: DumpLoad | undefined;
-  /** The `maxmemory` in force, and the one that the options last asked for. Each is absent if it was never set. */
+  /** The `maxmemory` in force, and the last value given in a server's options. Each is absent if it was never set. */
   readonly maxmemory?: Maxmemory | undefined;
   readonly maxmemoryOptions?: AskedMaxmemory | undefined;
-  /** The move that is under way, or else the last one. */
+  /** The current or last move: a live migration of data from or to Redis. */
   readonly move?: Move | undefined;
   /** The users that each server's config files declare. Absent if no server has declared a user or a password. */
   readonly declarers?: Declarers | undefined;
@@ -105,7 +105,7 @@ interface PartitionRecord {
 export const OTHER_REPLICAS =
   'Start this server with an empty directory, and it recovers the metadata log from the other voters. With piazza-server, move only its folder "coordination" aside, and keep the rest. If too few voters are left, use piazza-client force-quorum; if there are none, restore a backup into a new cluster. Never put an old version of the directory back';
 
-/** The format rises with the feature version, so that a program that does not know that version cannot lead. */
+/** The format number rises with the feature version, so that a server that is too old refuses to read the journal. */
 const formatOf = (level: number): number => level + 1;
 
 const HEAD_KEY = Buffer.from('m');
@@ -143,7 +143,7 @@ export const newJournal = (clusterId: string, settings: ClusterSettings): Journa
   events: [],
 });
 
-/** Gives this run of the server a number. Earlier versions need it to be higher than that of every previous run. */
+/** Sets `start` for this run of the server. Older Piazza versions require the value to rise with every run. */
 export const startedAt = (journal: Journal, wall: Stamp): Journal => ({
   ...journal,
   start: Math.max(journal.start + 1, Math.floor(wall)),
@@ -152,7 +152,7 @@ export const startedAt = (journal: Journal, wall: Stamp): Journal => ({
 /** Far above the number of slaves or events that a journal can hold. */
 const LIMIT = { records: 65_536, bytes: 1 << 28 };
 
-/** To which cluster the store belongs; undefined if it is empty. Does not read the rest. */
+/** The cluster id in the journal, or undefined if the store is empty. Reads only the head record. */
 export const clusterIn = (store: OrderedStore): string | undefined => headIn(store)?.clusterId;
 
 /** The feature version of the store's cluster. */

@@ -1,8 +1,8 @@
 /**
- * Whom the Sentinel of a coordination server names as the master:
+ * Chooses the address that a coordination server's Sentinel emulation reports as the master:
  *
  *     in piazza-server                  the slave that owns the first partition
- *     where every slave is a gateway    the one that has been there longest, as the slaves say, too
+ *     where every slave is a gateway    the longest-serving slave, which the slaves also report as the master
  *     otherwise                         the gateway of the server that leads
  */
 import { type Address, isAnyHost, isLoopback } from '../common/address.ts';
@@ -10,14 +10,14 @@ import { traits } from '../common/replication.ts';
 import type { View } from '../common/view.ts';
 import { gatewaysOf, gatewayTopologyOf, ownerTopologyOf, type Topology } from '../redis/sentinel/topology.ts';
 
-/** What a coordination server knows while it hears a leader. */
+/** What a coordination server knows about the cluster while a leader is reachable. */
 export interface Knowledge {
   readonly view: View;
   /** The gateway of the server that leads. */
   readonly leader: Address;
   /**
-   * The other coordination servers, each with its gateway port or its Sentinel port, whichever kind the client has
-   * asked.
+   * The other coordination servers. Each has the same kind of port (gateway or Sentinel) as the client connected to
+   * here.
    */
   readonly others: readonly Address[];
   /** Whether this is the only coordination server, and always was. */

@@ -8,7 +8,7 @@
 const DELAY_MIN_MS = 100;
 const DELAY_MAX_MS = 5_000;
 
-/** If a child ran this long, its exit had nothing to do with how it was started. */
+/** A child that has run this long has started successfully, so its exit resets the backoff. */
 const YOUNG_MS = 10_000;
 
 /** The exit statuses for wrong usage and for an unreachable server. Another try would not change either. */

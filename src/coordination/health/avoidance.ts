@@ -1,10 +1,10 @@
 /**
- * What follows from a slave's sickness (protocol U4).
+ * How placement treats a sick slave: one that runs, but has a bad disk, network or clock (protocol U4).
  *
  *     any sickness               it owns nothing that a member in better health can own
  *     it slows down the others   it is avoided: off the ring, and removed from its partitions, as long as enough slaves remain
  *
- * Where a majority is enough, a slow follower delays nobody, and keeps its place.
+ * With quorum replication (`raft`), a slow follower does not delay writes, so it is not removed.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import { isSlowing } from '../../common/message/health.ts';

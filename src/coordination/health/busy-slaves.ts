@@ -1,5 +1,5 @@
 /**
- * Slaves whose heartbeats say that they are busy with one long piece of work, and commands that slaves have died of.
+ * Handles slaves that report being busy with one long operation, and poison commands, which have killed a slave.
  *
  *     "busy" ─► all slaves and gateways are told, and wait for it (B2) ─► so do fences
  *     "this command hangs" ─► the slave dies ─► all slaves are told not to run that command (B4) ─► the failover
@@ -12,12 +12,13 @@ import { after, type Instant, later } from '../../common/time.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
 import { answerTimeoutMsOf, say, sendTo, settingsOf, type State } from '../state.ts';
 
-/** To be called with the newest heartbeat of a slave that is alive. */
+/** Records whether a live slave's newest heartbeat says that the slave is busy, or names a command that hangs. */
 export function hearBusy(state: State, { slave, isBusy = false, suspect = 0 }: Heartbeat): void {
   const { busy } = state;
   if (suspect === 0) busy.suspects.delete(slave);
   else busy.suspects.set(slave, suspect);
-  // A suspect command counts as busy, too: members must not elect a new owner before they know which command to refuse.
+  // A slave with a suspected poison command counts as busy too, so that the other replicas do not elect a new owner
+  // before they know which command to refuse.
   if (!isBusy && suspect === 0) return;
   busy.at = state.now;
   extendFences(state, slave);
@@ -54,8 +55,8 @@ function extendFences(state: State, busy: SlaveId): void {
 }
 
 /**
- * Tells all slaves to refuse the command that a slave has died of, if any. Call this before its partitions are fenced,
- * so that their next owners know in time.
+ * If a command has killed this slave, tells all other slaves to refuse that command. Call this before the dead slave's
+ * partitions are fenced, so that their next owners know in time.
  */
 export function quarantineSuspect(state: State, slave: SlaveId): void {
   const { suspects, slaves } = state.busy;

@@ -15,12 +15,12 @@ import { sendTo, type State } from '../state.ts';
 import { type ClockSigns, type Signs, signsOf } from './signs.ts';
 
 /**
- * Clocks this close agree. NTP keeps them far closer, but a slave's first report may be a second late on a busy
- * machine.
+ * The largest difference at which two clocks still count as agreeing. NTP keeps clocks far closer, but a slave's first
+ * report may be a second late on a busy host.
  */
 const AGREED_MS = 2_000;
 
-/** Monotonic clocks drift apart by less than this share of the time. */
+/** The maximum drift between two monotonic clocks, as a fraction of the elapsed time. */
 const DRIFT_SHARE = 0.001;
 
 const STEP_MS = 100;
@@ -50,7 +50,8 @@ const isRight = (clock: ClockSigns, leadMs: number): boolean =>
   agree(clock.leadMs, leadMs) && agree(clock.systemLeadMs, leadMs);
 
 /**
- * Compares all clocks. `reporter` is sent the time again if it has drifted; other slaves only if their verdict changes.
+ * Compares all slaves' clocks, and notifies each slave whose clock has become wrong or right again. `reporter` is also
+ * sent the correct time again if its corrected clock has drifted.
  */
 function compare(state: State, reporter: SlaveRecord): void {
   const { sicknesses, now } = state;
@@ -88,8 +89,8 @@ const wasOverruled = ({ isOverruled, clock }: Signs): boolean =>
   isOverruled === true || clock?.toldLeadMs !== undefined;
 
 /**
- * Whether an overruled slave needs the time again. Small differences are ignored: the time always arrives late, so a
- * time that was sent back and forth would fall ever further behind.
+ * Whether a slave with a corrected clock has drifted enough to be sent the time again. Small differences are ignored,
+ * because each correction arrives late, and repeated corrections would set the clock further and further back.
  */
 const isAdrift = ({ isOverruled, clock }: Signs, leadMs: number): boolean =>
   isOverruled === true && Math.abs((clock?.toldLeadMs ?? Infinity) - leadMs) >= STEP_MS;

@@ -1,7 +1,7 @@
 /**
  * Decides, before each plan, what happens to a slave whose tables are damaged (K4).
  *
- *     each of its partitions has a sound member    its store is failed ─► durable ─► `rebuild`: it returns as an empty store
+ *     all its partitions have an intact replica    its store is journaled as failed ─► `rebuild` ─► it rejoins empty
  *     otherwise                                    it stays, and is removed wherever another member is less damaged
  *
  * A damaged slave may hold the last copy of a partition. So it is rebuilt only if other members are connected, and
@@ -43,7 +43,7 @@ export function onDamaged(state: State, slave: SlaveId, { partitions, why }: Dam
       level: 'warn',
       slave,
     });
-  // `irreplaceable` is reset so that it is sent again: a slave that has just registered has forgotten it.
+  // Reset `irreplaceable`, so that the list is sent to the slave again. A slave forgets the list when it registers.
   session.damaged = { partitions: new Set(partitions), why, irreplaceable: undefined };
   state.mustPlan = true;
 }
@@ -70,8 +70,9 @@ export function orderRebuild(state: State, link: LinkId): void {
 }
 
 /**
- * Why a store that was opened with `--salvage` may not join. Its log may lack acknowledged writes, so it must never be
- * compared with another member's log (K8). With `raft`, absent members would count its vote as soon as they return.
+ * Returns why a store that was opened with `--salvage` may not join, or undefined if it may. Such a store may lack
+ * acknowledged writes, so other members must never be synced to its log (K8). With `raft`, even absent members rule out
+ * joining, because they would count the store's vote as soon as they return.
  */
 export function refusalOfSalvaged(
   state: State,
@@ -106,11 +107,11 @@ function sendAway(state: State, session: Session): void {
       slave,
     },
   );
-  // A slave without a link gets the order when it registers again.
+  // A disconnected slave is sent `rebuild` when it registers again.
   if (link === undefined) return void state.changes.push(headChangeOf(state));
   orderRebuild(state, link);
-  // Forget the link, so that the slave is not told that it is dead. Otherwise it would register again before the order
-  // arrives.
+  // Detach the link, so that the slave is not notified of being declared dead. Otherwise the slave would register again
+  // before `rebuild` arrives.
   state.links.delete(link);
   session.link = undefined;
 }
@@ -133,12 +134,13 @@ function partitionsOf(state: State, self: Member): readonly Partition[] {
     const named = [...membersOf(state, partition), ...(intention === undefined ? [] : namedIn(intention))];
     return named.some((member) => sameMember(member, self));
   };
-  // An index of configurations is a partition.
+  // `configurations` is indexed by partition.
   return state.view.configurations.map((_, index) => index as Partition).filter(isHeld);
 }
 
 /**
- * The members, counting a configuration that is still being journaled: it is durable before anything this step writes.
+ * The partition's members. A member list that is still being journaled already counts, because it will be durable
+ * before anything that this step writes.
  */
 const membersOf = (state: State, partition: Partition): readonly Member[] =>
   (state.concluding.get(partition) ?? configurationAt(state, partition)).members;
@@ -148,7 +150,7 @@ function harmOf(session: Session | undefined, partition: Partition): number {
   return session.damaged.partitions.has(partition) ? HARM.here : HARM.elsewhere;
 }
 
-/** The other members that are connected, and have all that was acknowledged. */
+/** The partition's other members that are connected and hold all acknowledged writes. */
 function othersOf(state: State, { slave: self }: Session, partition: Partition): readonly Session[] {
   return membersOf(state, partition).flatMap((member) => {
     const session = state.sessions.get(member.slave);
@@ -169,7 +171,9 @@ const isNeeded = (state: State, session: Session, partition: Partition): boolean
   traitsOf(state).isSelfGoverned &&
   2 * othersOf(state, session, partition).length < configurationAt(state, partition).members.length;
 
-/** Stops asking for the slave's removal. The owner would refuse, and the request would block a more useful one. */
+/**
+ * Stops requesting the slave's removal. The owner would refuse, and the request would block other membership changes.
+ */
 function withdrawRemoval({ unfit }: State, slave: SlaveId, partition: Partition): void {
   unfit.get(partition)?.delete(slave);
   if (unfit.get(partition)?.size === 0) unfit.delete(partition);

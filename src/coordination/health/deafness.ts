@@ -4,7 +4,7 @@
  *
  *     most are heard by TCP, but not by UDP      this server's network is at fault: it resigns
  *     most are not heard at all                  this server may be cut off, and then steps down (J10)
- *     most have not found this server yet        it has just begun to lead, on machines that are starved
+ *     most have not found this server yet        this server is a new leader, and the hosts are overloaded
  *     most disks hang                            they probably share storage, so a failover would not help
  *     the only slave's disk hangs                nobody could take over, and its clients would lose their connections
  *
@@ -109,8 +109,8 @@ export function wasWindowLost(state: State, { slave, store, bootNonce, sequence 
 }
 
 /**
- * Whether the slave's disk is known to hang, and no partition waits for it. If declared dead, it would only register
- * again.
+ * Whether the slave's disk is known to hang, but no partition's writes wait for this slave. Declaring such a slave dead
+ * is pointless, since it would just register again.
  */
 function holdsUpNobody(state: State, { id, sick }: SlaveRecord): boolean {
   const awaited = traitsOf(state).isMajorityEnough ? 1 : Infinity;
@@ -124,7 +124,7 @@ const areMostMissing = (state: State): boolean =>
   state.now < after(state.startedAt, FINDING_MS) &&
   areMost(state, ({ id }) => !state.sessions.has(id));
 
-/** If most slaves get no answers to their heartbeats, this server cannot send by UDP. */
+/** Resigns if most slaves get no answers to their heartbeats, which means that this server cannot send by UDP. */
 export function checkAnswers(state: State): void {
   if (areMost(state, (record) => signsOf(state.sicknesses, record).report?.isUnanswered === true))
     resign(state);

@@ -1,4 +1,7 @@
-/** Failure detection: feeds heartbeats and closed links to the tally (`heartbeat-tally.ts`), and acts on its verdicts. */
+/**
+ * Failure detection: passes heartbeats and closed links to `heartbeat-tally.ts`, and acts when it reports a slave as
+ * suspect or dead.
+ */
 import type { EventCause } from '../../common/message/admin.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { unreachable } from '../../common/invariant.ts';
@@ -75,8 +78,8 @@ export function onHeartbeat(state: State, { heartbeat, from, now }: Input & { ki
   const quietMs = quietMsOf(state.tally, slave, now);
   const effects = stepTally(state.tally, beat);
   const isNews = quietMsOf(state.tally, slave, now) === 0;
-  // The thread that sends heartbeats is seldom late, but the main loop is as soon as the machine is busy. So the larger
-  // of the two delays counts.
+  // Use the larger of heartbeat delay and event-loop lag. On a busy host, the event loop lags long before the heartbeat
+  // thread does.
   const lateMs = Math.max(quietMs - settingsOf(state).heartbeatMs, heartbeat.loopLagMs);
   if (isNews) noteLate(state.tally.lateness, slave, lateMs, now);
   heed(state, effects);
@@ -145,7 +148,7 @@ function noteSuspicion(state: State, slave: SlaveId): void {
 
 function declareUnheardDead(state: State, slave: SlaveId, why: 'window' | 'stuck' | 'refused'): void {
   const session = state.sessions.get(slave);
-  // A slave starts its heartbeats when it is welcomed. The welcome waits for the journal, which may take a while.
+  // A slave sends heartbeats only once its registration is acknowledged, which may wait for a slow journal commit.
   if (why === 'window' && session?.link !== undefined && !session.isWelcome)
     return expectHeartbeats(state, session);
   const record = state.view.slaves.get(slave);
@@ -190,7 +193,7 @@ function noteCause(state: State, record: SlaveRecord): void {
 interface Death {
   readonly why: string;
   readonly cause?: EventCause;
-  /** For how long the slave has not been heard. */
+  /** How long the slave has been silent. */
   readonly silentMs?: number;
 }
 
@@ -200,7 +203,7 @@ export function expectHeartbeats(state: State, { slave, store, nonce: bootNonce 
   stepTally(state.tally, { kind: 'link-opened', slave });
 }
 
-/** Declares a slave dead. Its partitions fail over, and if it is heard again, it must register again. */
+/** Declares a slave dead. Its partitions fail over, and the slave must register again if it comes back. */
 export function declareDead(state: State, slave: SlaveId, { why, cause, silentMs = 0 }: Death): void {
   if (!isAlive(state, slave)) return;
   changeStage(state, slave, 'died');

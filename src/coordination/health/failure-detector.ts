@@ -1,14 +1,14 @@
 /**
- * The failure detector's rules: which heartbeats count, and how much silence means that a slave is dead.
+ * The failure detector's rules: which heartbeats are valid, and how much silence means that a slave is dead.
  *
- * They are kept apart from the tally, so that a rule can be changed without touching the counting:
+ * The rules are separate from the counting (`heartbeat-tally.ts`), so that they can be changed independently:
  *
- *   - A slave that sends no heartbeat that counts for a whole window is dead.
+ *   - A slave is dead if it sends no valid heartbeat for a whole window (the failure timeout).
  *   - A slave is suspect when no heartbeat has come for half a window, and at least two are missing, or when its
  *     control link is closed. On a busy machine the main loop may pause, but heartbeats go on, so that is no reason for
  *     suspicion.
- *   - If this server was asleep itself, it declares nobody dead: a window counts only if its end is noticed within one
- *     heartbeat interval.
+ *   - If this server was itself paused, it declares no slave dead. A window is ignored unless the server notices its
+ *     end within one heartbeat interval.
  *
  * A wrong verdict is never unsafe, since fencing does not rely on it. It only causes needless copying.
  */
@@ -23,17 +23,19 @@ export interface HeartbeatTiming {
 }
 
 export interface Beat {
-  /** The number of the datagram since the slave's start. */
+  /** The heartbeat's sequence number, counted from the slave's start. */
   readonly sequence: number;
   /** Counts the turns of the slave's main loop. The thread that sends heartbeats goes on even if that loop is stuck. */
   readonly loopCounter: number;
   /** A commit to the slave's store has been stuck for a whole window. */
   readonly commitHung: boolean;
-  /** The main loop is in one long piece of work, so it neither answers its peers nor hears them. */
+  /** The main loop is busy with one long operation, so the slave neither reads nor answers its peers' messages. */
   readonly isBusy?: boolean;
 }
 
-/** What is needed to judge the next heartbeat. The fields are undefined until one has arrived. */
+/**
+ * The state from a slave's earlier heartbeats that is needed to validate the next. Initially all fields are undefined.
+ */
 export interface Heard {
   readonly sequence: number | undefined;
   /** The highest loop counter from before the present window. */
@@ -44,7 +46,7 @@ export interface Heard {
 export const isNew = ({ sequence }: Pick<Beat, 'sequence'>, heard: Heard): boolean =>
   heard.sequence === undefined || sequence > heard.sequence;
 
-/** Whether a heartbeat counts. It does not if the slave's main loop stands still or its disk is stuck. */
+/** Whether a heartbeat is valid: it must be new, and neither the slave's main loop nor its disk may be stuck. */
 export function counts(beat: Beat, heard: Heard): boolean {
   const { loopCounter, commitHung } = beat;
   if (!isNew(beat, heard)) return false;
@@ -53,8 +55,8 @@ export function counts(beat: Beat, heard: Heard): boolean {
 }
 
 /**
- * When a silence becomes a suspicion: after half a window, but not before two heartbeats in a row are missing, since a
- * single one may have been lost.
+ * The time at which a silent slave becomes suspect: after half a window, but not before two heartbeats in a row are
+ * missing, since a single heartbeat may just have been lost.
  */
 export const suspicionAt = (quietSince: Instant, { windowMs, heartbeatMs }: HeartbeatTiming): Instant =>
   after(quietSince, Math.max(windowMs / 2, BEATS_MISSED * heartbeatMs));
@@ -62,6 +64,6 @@ export const suspicionAt = (quietSince: Instant, { windowMs, heartbeatMs }: Hear
 /** Two heartbeats, and half an interval in case the third is late. */
 const BEATS_MISSED = 2.5;
 
-/** Whether something that was due at `due` is noticed so late that this server must have been asleep. */
+/** Whether a timer set for `due` has fired so late that this server must have been paused. */
 export const hasSlept = (due: Instant, now: Instant, { heartbeatMs }: HeartbeatTiming): boolean =>
   now > after(due, heartbeatMs);

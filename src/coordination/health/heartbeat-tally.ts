@@ -18,10 +18,10 @@
  * On overloaded hosts heartbeats arrive late, so every slave gets more time. `lateness.ts` computes how much, from the
  * delays that the coordinator records.
  *
- * The tally also keeps complaints. A heartbeat lists the peers that have not answered its sender for a window, and the
- * list is valid until the sender's next heartbeat. A complaint about a peer that is silent here, too, is believed at
- * once. If the peer sends heartbeats it may only be slow, so the complaint must have lasted for a window. None is believed
- * while either of the two is busy (B2).
+ * The tally also tracks complaints: each heartbeat lists the peers that have not answered its sender for a window, and
+ * replaces the sender's previous list. A complaint is believed at once if the accused peer's heartbeats have stopped
+ * too. Otherwise the peer may only be slow, so the complaint must last for a window, and is ignored while the sender or
+ * the peer is busy (B2).
  *
  * Invariants
  *   1. No slave in the tally is dead: it leaves the tally in the step that declares it dead.
@@ -61,22 +61,22 @@ export type Input =
 
 export type Effect =
   | { readonly kind: 'suspect' | 'back'; readonly slave: SlaveId }
-  /** `stuck`: its heartbeats arrive, but say that its main loop stands still or that its disk does not respond. */
+  /** `stuck` means that heartbeats arrive, but report that the slave's main loop or disk is stuck. */
   | { readonly kind: 'dead'; readonly slave: SlaveId; readonly why: 'window' | 'stuck' | 'refused' }
   /**
-   * A heartbeat of a slave that is not enrolled: it was declared dead, or has another store or start. It must register
-   * again.
+   * A heartbeat came from a slave that is not enrolled, because it was declared dead, has restarted, or has a different
+   * store. The slave must register again.
    */
   | ({ readonly kind: 'stranger' } & Identity)
   | { readonly kind: 'read-socket-first' };
 
 interface Pulse {
   readonly identity: Identity;
-  /** How many heartbeats that count have arrived in the present window. */
+  /** The number of valid heartbeats in the current window. */
   heard: number;
-  /** When the last heartbeat that counts arrived. */
+  /** When the last valid heartbeat arrived. */
   quietSince: Instant;
-  /** When the last heartbeat arrived, whether it counts or not. */
+  /** When the last heartbeat arrived, valid or not. */
   beatAt: Instant;
   /** When the slave last reported that it is busy. */
   busyAt: Instant;
@@ -98,14 +98,14 @@ export interface ClosedWindow {
 export interface State {
   readonly config: Config;
   readonly pulses: Map<SlaveId, Pulse>;
-  /** How late signs of life have recently been. */
+  /** Recent delays of heartbeats and timers, which extend the failure timeout. */
   readonly lateness: Lateness;
   windowStart: Instant;
   /** Each slave's heartbeat count in the last completed window. For display only. */
   closed: ClosedWindow;
-  /** Until then no slave becomes suspect, since the server has only begun to listen. */
+  /** The end of the first window. Missing heartbeats make no slave suspect before this time. */
   readonly listeningUntil: Instant;
-  /** Since when the socket is being read before a verdict. */
+  /** When the pending `read-socket-first` was issued, or undefined if no read is pending. */
   readingSince: Instant | undefined;
 }
 
@@ -129,7 +129,7 @@ export function step(state: State, input: Input): readonly Effect[] {
 
 /** When the next tick is needed, if nothing else happens first. */
 export function wakeAt(state: State): Instant {
-  // `socket-read` will follow. If it does not, the next tick comes too late and begins a new window.
+  // A `socket-read` input is expected. If it never comes, this late tick begins a new window.
   if (state.readingSince !== undefined) return after(state.readingSince, state.config.windowMs);
   return dueAt(state);
 }
@@ -170,7 +170,7 @@ const isOf = (pulse: Pulse | undefined, { store, bootNonce }: Identity): pulse i
 export const hasComplaints = ({ pulses }: State): boolean =>
   [...pulses.values()].some(({ unheard }) => unheard.size > 0);
 
-/** For how long no heartbeat of this slave has counted. */
+/** The time since this slave's last valid heartbeat. */
 export const quietMsOf = ({ pulses }: State, slave: SlaveId, now: Instant): number =>
   now - (pulses.get(slave)?.quietSince ?? now);
 
@@ -255,8 +255,8 @@ function onBeat(
   return changed(pulse, () => {
     pulse.beatAt = beat.now;
     pulse.silent = false;
-    // Ignore the complaints in a heartbeat that does not count: a stuck main loop blames peers that it no longer reads
-    // from.
+    // Ignore the complaints in an invalid heartbeat: a slave with a stuck main loop blames peers whose answers it has
+    // not read.
     if (!isCounted) return;
     pulse.heard += 1;
     if (beat.isBusy === true) pulse.busyAt = beat.now;
@@ -283,8 +283,8 @@ function onRefused({ pulses }: State, slave: SlaveId): readonly Effect[] {
 
 function onTick(state: State, now: Instant): readonly Effect[] {
   const { config, readingSince } = state;
-  // Being late matters only at the end of a window. If a late suspicion began a new window, too, a server that often
-  // stalls for a moment would never declare a dead slave dead.
+  // Only a tick that is late for the end of a window restarts the window. If every late tick did, a server that often
+  // stalls briefly would never detect a dead slave.
   if (hasSlept(readingSince ?? windowEnd(state), now, config)) {
     // The silence may be our own fault: heartbeats may still wait in the socket, or were lost because its buffer was
     // full.
@@ -297,7 +297,7 @@ function onTick(state: State, now: Instant): readonly Effect[] {
 }
 
 function onSocketRead(state: State, now: Instant): readonly Effect[] {
-  // A late tick has begun a new window since this reading was asked for.
+  // A late tick has begun a new window since this socket read was requested.
   if (state.readingSince === undefined) return [];
   if (hasSlept(state.readingSince, now, state.config)) {
     openWindow(state, now);
@@ -333,7 +333,7 @@ function suspicions({ config, pulses }: State, now: Instant): readonly Effect[] 
     );
 }
 
-/** This server was asleep: every slave's silence begins now. Slaves that are suspect stay so. */
+/** Restarts every slave's failure timeout after this server was paused. Suspect slaves stay suspect. */
 function openWindow(state: State, now: Instant): void {
   state.readingSince = undefined;
   for (const pulse of state.pulses.values()) pulse.quietSince = pulse.beatAt = now;
@@ -349,9 +349,7 @@ function beginWindow(state: State, now: Instant): void {
   }
 }
 
-/**
- * When a slave may next become suspect or be declared dead. Nothing is due while the server has only begun to listen.
- */
+/** The earliest time at which a slave may become suspect or dead. This is never before the end of the first window. */
 function dueAt(state: State): Instant {
   const { config, pulses, listeningUntil } = state;
   let due = windowEnd(state);
@@ -367,8 +365,8 @@ const windowEnd = ({ config, windowStart }: State): Instant => after(windowStart
 const isSuspect = ({ silent, linkClosed }: Pulse): boolean => silent || linkClosed;
 
 /**
- * Makes a change, and returns the effect if the slave became suspect or ceased to be. Two reasons for suspicion still
- * make one suspicion.
+ * Runs `change`, and returns `suspect` or `back` if the slave became or stopped being suspect. A slave that is already
+ * suspect for another reason is not reported again.
  */
 function changed(pulse: Pulse, change: () => void): Effect[] {
   const { slave } = pulse.identity;

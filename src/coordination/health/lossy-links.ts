@@ -15,7 +15,7 @@ interface SlowLink {
   readonly isNamed: boolean;
 }
 
-/** The status names a link once it has been slow for this long, and until its slow time has decayed to zero. */
+/** The status reports a link once it has been slow for this long, and until its slow time has decayed to zero. */
 const NAMED_MS = 2_000;
 
 /**
@@ -26,7 +26,7 @@ const DECAY = 1 / 4;
 export class LossyLinks {
   readonly #links = new Map<string, SlowLink>();
 
-  /** `slow`: the links that are slow now. */
+  /** Advances each link's slow time by `passedMs`. `slow` lists the links that are slow now. */
   note(slow: readonly Ends[], passedMs: number): void {
     const slowNow = new Map(slow.map((ends) => [ends.join(' '), ends]));
     for (const [name, ends] of slowNow)

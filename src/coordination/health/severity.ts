@@ -1,4 +1,4 @@
-/** How sick a slave is by its record: 0 if it is sound or unknown. */
+/** The severity of a slave's recorded health problem: 0 if the slave is healthy or unknown. */
 import type { SlaveId } from '../../common/ids.ts';
 import { severityOf } from '../../common/message/health.ts';
 import type { View } from '../../common/view.ts';

@@ -1,4 +1,4 @@
-/** Measurements of each slave's health. Only the resulting verdict is journaled, in the slave's record. */
+/** Measurements of each slave's health. Only the resulting verdict (sick or healthy) goes into the metadata log. */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import type { HealthReport, Sickness } from '../../common/message/health.ts';
 import { type Instant, LONG_AGO } from '../../common/time.ts';
@@ -6,13 +6,13 @@ import type { SlaveRecord } from '../../common/view.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
 import { LossyLinks } from './lossy-links.ts';
 
-/** The sicknesses that are inferred from noisy measurements. The others are plain facts. */
+/** The health problems that are inferred from noisy measurements, unlike a full disk or damaged data, for example. */
 export const MEASURED = ['udp', 'disk-slow', 'network', 'disk-hung'] as const satisfies readonly Sickness[];
 
 export type Measured = (typeof MEASURED)[number];
 
 export interface ClockSigns {
-  /** How far the slave's monotonic clock is ahead of ours, by the report that came fastest. */
+  /** How far the slave's monotonic clock is ahead of ours, estimated from the report with the shortest delay. */
   readonly skewMs: number;
   readonly at: Instant;
   /** How far the slave's system wall clock is ahead of its own monotonic clock. */
@@ -20,7 +20,10 @@ export interface ClockSigns {
   /** How far the slave's own estimate of the wall time, and its system clock, are ahead of our monotonic clock. */
   readonly leadMs: number;
   readonly systemLeadMs: number;
-  /** How far the time that this or an earlier leader told the slave to use is ahead of our monotonic clock. */
+  /**
+   * The offset of the slave's corrected wall time from our monotonic clock. Undefined unless a leader has corrected the
+   * slave's clock.
+   */
   readonly toldLeadMs: number | undefined;
 }
 
@@ -40,7 +43,7 @@ export interface Signs {
   /** When the slave was declared dead by the failure timeout, and whether no heartbeat has come since. */
   missedAt: Instant;
   isMissing: boolean;
-  /** The slave's last loop counter, and when it last advanced. It does not advance here while the slave is busy. */
+  /** The slave's event-loop counter, and when it last advanced. Not updated while the slave reports being busy. */
   loop: { readonly counter: number; readonly since: Instant };
   /** The longest recent delay of the slave's main loop. */
   lag: { readonly ms: number; readonly at: Instant };
@@ -50,12 +53,12 @@ export interface Signs {
    * this session.
    */
   isOverruled: boolean | undefined;
-  /** For how long each symptom has shown, less the time for which it has not. */
+  /** The accumulated duration of each symptom. It grows while the symptom is present, and shrinks otherwise. */
   readonly symptomsMs: Map<Measured, number>;
   slowLinkMs: number;
   linksMs: ReadonlyMap<SlaveId, number>;
   verdict: Measured | undefined;
-  /** Since when a sick slave shows no symptom. */
+  /** When a sick slave stopped showing symptoms. */
   wellSince: Instant | undefined;
   recoveredAt: Instant;
   relapses: number;
@@ -65,9 +68,9 @@ export interface Sicknesses {
   readonly signs: Map<SlaveId, Signs>;
   readonly lossyLinks: LossyLinks;
   judgedAt: Instant;
-  /** How far the time of most slaves was last ahead of our monotonic clock. Undefined: no majority has agreed yet. */
+  /** The offset of the majority's wall time from our monotonic clock. Undefined until most slaves' clocks agree. */
   agreedLeadMs: number | undefined;
-  /** Since when, and until when, most slaves are heard by TCP alone (`deafness.ts`). */
+  /** When this server first and last found that UDP fails for most slaves, while TCP works (`deafness.ts`). */
   deaf: { readonly since: Instant; readonly at: Instant } | undefined;
 }
 
@@ -98,7 +101,7 @@ const UNMEASURED = {
   linksMs: new Map<SlaveId, number>(),
 } as const;
 
-/** The signs of a slave. They are created on first use, with the verdict from the journal. */
+/** A slave's health measurements. They are created on first use, starting from the verdict in the metadata log. */
 export function signsOf({ signs }: Sicknesses, { id, store, boot: { nonce }, sick }: SlaveRecord): Signs {
   const known = signs.get(id);
   if (known?.store === store)
@@ -112,13 +115,10 @@ export function signsOf({ signs }: Sicknesses, { id, store, boot: { nonce }, sic
 
 const LAG_HALF_LIFE_MS = 1_000;
 
-/**
- * A main loop normally advances its counter with each heartbeat. It counts as stalled after this many intervals
- * without.
- */
+/** A slave's main loop counts as stalled once its counter has not advanced for this many heartbeat intervals. */
 const STILL_BEATS = 1.5;
 
-/** One heartbeat may be lost. A longer silence may be a paused process. */
+/** Silence beyond this many heartbeat intervals counts as process lag. Shorter silence may be one lost heartbeat. */
 const SILENT_BEATS = 2;
 
 const recentLagMs = ({ lag }: Signs, now: Instant): number =>

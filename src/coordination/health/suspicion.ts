@@ -1,4 +1,4 @@
-/** Which end of a silent link is the more likely cause, while neither is known to be sick (protocol U2). */
+/** Guesses which slave is at fault when two cannot reach each other, and neither is known to be sick (protocol U2). */
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
 import type { State } from '../state.ts';

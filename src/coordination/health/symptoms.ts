@@ -1,5 +1,5 @@
 /**
- * Which slaves show a symptom at this moment, and which show that they are well (protocol U2).
+ * Determines which slaves currently show symptoms of a bad disk or network, and which look healthy (protocol U2).
  *
  * A slave is only ever compared with the others: if all are equally slow, no slave shows a symptom. The threshold for
  * recovery is stricter than that for a symptom, so that a borderline slave does not flap. `verdicts.ts` tracks how long
@@ -17,15 +17,16 @@ export interface Observed {
   readonly report: HealthReport | undefined;
   /** Whether the slave sends health reports. Earlier versions do not. */
   readonly isReporting: boolean;
-  /** By how much the slave's next report is late, although none of its heartbeats is missing. */
+  /** How late the slave's next health report is. Zero if heartbeats are missing, too. */
   readonly overdueMs: number;
   /**
-   * The cost of doing without this slave. Undefined outside symmetric mode, where a cut link makes neither end sick.
+   * The cost of removing this slave. Defined only in symmetric mode (three or more `piazza-server`s), because only
+   * there is a slave blamed for a single broken link.
    */
   readonly weight: number | undefined;
   /** For how long `isAtSlowLink` has been true. The value decays while it is false. */
   readonly slowLinkMs: number;
-  /** For how long the link to each peer has been slow, whatever the other links were like. The values decay, too. */
+  /** How long the link to each peer has been slow, regardless of other links. A value decays while its link is fast. */
   readonly linksMs: ReadonlyMap<SlaveId, number>;
   readonly lagMs: number;
   readonly isBeating: boolean;
@@ -50,14 +51,14 @@ export const SLOW_LINK_MS = 2_000;
 /** A link is lossy once it has been slow for this long in total, which is more than one lost packet causes. */
 const LOSSY_LINK_MS = 300;
 
-/** A report that is this late is overdue. TCP has sent a packet three times by then. */
+/** The delay after which a health report is overdue. By then, TCP has transmitted a lost packet three times. */
 const OVERDUE_MS = 700;
 
 /** A disk is slow if it takes `DISK_FACTOR` times as long as the slowest of the others, plus `DISK_MS`. */
 const DISK_FACTOR = 3;
 const DISK_MS = 60;
 
-/** If the other disks take this long, a disk that hangs for a moment is no worse than they are. */
+/** A disk with slower commits than this is nearly hung. A hung disk is not blamed if half the others are this slow. */
 const NEARLY_HUNG_MS = 200;
 
 /** How many times event-loop lag can add to one round trip or commit. */
@@ -68,7 +69,7 @@ const WELL_SHARE = 0.5;
 
 interface Link {
   readonly ends: readonly [Observed, Observed];
-  /** The worse of what both ends have measured, as a share of the limit. */
+  /** The link's delay divided by the limit, so above 1 means slow. The worse of the two ends' measurements is used. */
   readonly load: number;
 }
 
@@ -170,8 +171,8 @@ export class Symptoms {
   }
 
   /**
-   * The load of the only slow link, if this slave is the end to avoid; otherwise 0. Only one end is blamed, or the two
-   * would push each other out in turn.
+   * If exactly one link is slow and this slave is to blame, returns that link's `load`; otherwise 0. Only one end is
+   * blamed, or the two slaves would take turns being removed.
    */
   #lonelyLoadAt(one: Observed): number {
     const [link, second] = this.#links.filter(isSlow);
@@ -210,7 +211,8 @@ export class Symptoms {
   }
 
   /**
-   * The slave's commit time as a share of the limit. `otherwiseMs` is the baseline if no other slave has measured one.
+   * The slave's commit time divided by the limit. `otherwiseMs` is the baseline if no other slave has reported a commit
+   * time.
    */
   #diskLoad(one: Observed, otherwiseMs?: number): number | undefined {
     const ownMs = one.report?.diskMs;
@@ -221,7 +223,10 @@ export class Symptoms {
   }
 }
 
-/** Whether the slave's links are judged. Those of a sound non-member are not: copying a replica slows a link down. */
+/**
+ * Whether slow links count against the slave. A healthy non-member is exempt, because it may be receiving a replica,
+ * which slows its links.
+ */
 const isWatched = ({ weight = 0, verdict }: Observed): boolean => weight > 0 || verdict === 'network';
 
 const isLighter = ({ weight, slave }: Observed, other: Observed): boolean =>

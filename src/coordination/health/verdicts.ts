@@ -1,5 +1,5 @@
 /**
- * Decides which slaves are sick, and when they are well again (protocol U3).
+ * Decides which slaves are sick (running, but with a bad disk, network or clock), and when they recover (protocol U3).
  *
  *     sound ── a symptom has lasted ──► sick ── it has been well for a while, longer after each relapse ──► sound
  *
@@ -31,7 +31,10 @@ import { named, phrase } from '../../common/text/phrase.ts';
 
 const JUDGED_EVERY_MS = 100;
 
-/** How long a symptom must last for a verdict. The first two stall writes, and the others only slow them down. */
+/**
+ * How long each symptom must last before the slave is declared sick. `network` and `disk-hung` stall writes, while the
+ * other symptoms only slow writes down.
+ */
 const LASTING_MS: Readonly<Record<Measured, number>> = {
   network: 300,
   'disk-hung': 600,
@@ -53,7 +56,7 @@ const FRESH_TIMEOUTS = 2;
 /** For this long after a lost heartbeat, the network may be losing reports, too. */
 const GAPS_MS = 3_000;
 
-/** Copying replicas at a lower rate than this saturates no link. */
+/** Below this rate, copying replicas is assumed not to slow any link. */
 const COPYING_BYTES_A_SECOND = 1 << 20;
 
 export function onHealth(state: State, slave: SlaveId, report: HealthReport): void {
@@ -66,14 +69,14 @@ export function onHealth(state: State, slave: SlaveId, report: HealthReport): vo
   hearClock(state, record, report);
 }
 
-/** To be called with the newest heartbeat of a slave that is alive. */
+/** Updates a live slave's health measurements from its newest heartbeat. */
 export function hearSigns(state: State, beat: Heartbeat): void {
   const record = state.view.slaves.get(beat.slave);
   if (record !== undefined)
     noteBeat(signsOf(state.sicknesses, record), beat, settingsOf(state).heartbeatMs, state.now);
 }
 
-/** To be called in every step. Heartbeats make sure that steps are frequent enough. */
+/** Updates all slaves' verdicts. Call this in every coordinator step; heartbeats make steps frequent enough. */
 export function judgeSlaves(state: State): void {
   const { sicknesses, now, view } = state;
   if (now - sicknesses.judgedAt < JUDGED_EVERY_MS) return;
@@ -97,8 +100,8 @@ export function judgeSlaves(state: State): void {
 }
 
 /**
- * Whether the status names lossy links. It does not in symmetric mode, where one end gets a verdict instead, nor while
- * replicas are copied, which slows links down.
+ * Whether to track lossy links for the status. They are not tracked while replicas are copied, which slows links down,
+ * nor in symmetric mode (three or more `piazza-server`s), where one end of the link is declared sick instead.
  */
 const watchesLinks = ({ view, copied, now }: State): boolean =>
   !isSymmetric(view.settings) && perSecond(copied, now) < COPYING_BYTES_A_SECOND;
@@ -110,8 +113,8 @@ const slowMsAfter = (ms: number, isSlow: boolean, passedMs: number): number =>
   );
 
 /**
- * Updates the slow time of each link. A link is forgotten once one end is blamed, since it says nothing about the
- * other.
+ * Updates how long each of the slave's links has been slow. A link is dropped once either end has a `network` verdict,
+ * since its delay then says nothing about the other end.
  */
 function linksMsAfter(
   { signs }: Sicknesses,
@@ -159,7 +162,7 @@ function weightOf({ settings, configurations }: View, slave: SlaveId): number | 
 const overdueMsOf = ({ report, reportedAt }: Signs, now: Instant): number =>
   Math.max(0, now - reportedAt - (report?.nextMs ?? Infinity));
 
-/** Counts the time for each symptom, and returns the worst that shows and has lasted. */
+/** Updates the duration of each symptom, and returns the worst symptom that has lasted long enough for a verdict. */
 function lastingOf(
   signs: Signs,
   shows: (symptom: Measured) => boolean,
@@ -225,7 +228,7 @@ function extendDeadlines(state: State): void {
   state.effects.push({ kind: 'busy', slaves: [] });
 }
 
-/** The slave's worst sickness. Where it has not reported to this server yet, its record is believed. */
+/** The slave's worst sickness. The journaled record fills in whatever the slave has not yet reported to this leader. */
 function sicknessOf(state: State, record: SlaveRecord): Sickness | undefined {
   const session = state.sessions.get(record.id);
   const known: readonly (Sickness | false | undefined)[] = [

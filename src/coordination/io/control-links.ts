@@ -40,8 +40,8 @@ import type { KeyOf } from './heartbeat-keys.ts';
 import { afterSlack, slackMs } from '../../common/clocks/io/thread-lateness.ts';
 
 /**
- * A slave registers as soon as it is connected. A connection that has not done so by then is stuck, or not from a
- * slave.
+ * How long a new connection may take to register. Slaves register immediately, so a slower connection is stuck or does
+ * not come from a slave.
  */
 const REGISTER_MS_MAX = 5_000;
 
@@ -52,7 +52,7 @@ export interface LinkEvents {
   message(link: LinkId, message: FromSlave): void;
   /** A message from another coordination server, which has proved that it owns its store id. */
   onServer(link: LinkId, message: FromServer): void;
-  /** An answer from a voter of the journal. */
+  /** An answer from a voter (a replica of the metadata log). */
   answer(link: LinkId, answer: Answer): void;
   closed(link: LinkId): void;
 }
@@ -69,11 +69,11 @@ export interface LinkCounters {
 interface Known {
   readonly id: LinkId;
   readonly link: Link;
-  /** Is set while the link is unregistered. */
+  /** Cancels the registration timeout. Set only while the link is unregistered. */
   cancelDeadline: (() => void) | undefined;
   /** The identity in the link's last registration, whether that was accepted or not. */
   start: Identity | undefined;
-  /** When another coordination server has last said something. */
+  /** When the last message arrived, if the other end is a coordination server. */
   greetedAt: Instant | undefined;
 }
 
@@ -167,7 +167,7 @@ export class ControlLinks {
     this.#forgetDeadline(known);
   }
 
-  /** An announcement goes to all slaves, so the last message is encoded only once. */
+  /** Encodes a message. The last result is cached, because a broadcast sends the same message to all slaves. */
   #bytesOf(message: ToSlave | ToServer): Buffer {
     if (this.#last?.message !== message) this.#last = { message, bytes: encodeControl(message) };
     return this.#last.bytes;
@@ -253,10 +253,12 @@ export class ControlLinks {
     return true;
   }
 
-  /** Turns away whoever claims the store of another slave (I8). */
+  /**
+   * Verifies a registration's signatures. Closes the link if the sender cannot prove that it owns its store id (I8).
+   */
   #isCredible(known: Known, registration: Registration): boolean {
     const { slave, store, boot } = registration;
-    known.start = { slave, store: store as StoreId, bootNonce: boot.nonce }; // The codec has checked its form.
+    known.start = { slave, store: store as StoreId, bootNonce: boot.nonce }; // Validated by the codec.
     if (isRegistrationProven(registration, isProven) && isVoterProven(registration, isProven)) return true;
     this.#turnedAway += 1;
     this.#complaints.warn(`${known.link.remote} claimed to be ${slave}, but could not prove it`);

@@ -1,17 +1,17 @@
 /**
- * Requests that a standby forwards to the leader for its clients, as words:
+ * Requests that a standby forwards to the leader for its clients. Each is a list of arguments, like a Redis command:
  *
  *     PIAZZA …           as the client has sent it
  *     USERS change       a change of the users, as JSON
- *     FUNCTIONS change   the same for the libraries of functions
- *     DUMP change        the same for the stage of a dump
- *     MAXMEMORY change   the same for `maxmemory` and its policy
- *     OPTIONS change     the same for an edit of these two options, with which the standby was started
- *     PROBE kind store   whether that server's machine is `ready`, or `safe` (`probes.ts`)
- *     REREAD step        for any server: `DIGEST` of its users file, or `DECLARE` it and answer when the leader knows it
- *     PAGE …             a page of its HTTP port (`web/proxied-pages.ts`)
+ *     FUNCTIONS change   a change of the function libraries
+ *     DUMP change        progress in loading a dump
+ *     MAXMEMORY change   a change of `maxmemory` or its policy
+ *     OPTIONS change     the standby was started with an edited `maxmemory` or policy
+ *     PROBE kind store   whether the standby's machine is `ready`, or `safe` (`probes.ts`)
+ *     REREAD step        to any server: hash its users file (`DIGEST`), or send its users to the leader (`DECLARE`)
+ *     PAGE …             a page of the leader's HTTP port (`web/proxied-pages.ts`)
  *     TRANSFER           `SENTINEL FAILOVER`
- *     CROSSSLOT command client   for the events
+ *     CROSSSLOT command client   reports a cross-slot command for the event log
  */
 import { dumpLoad } from '../../common/dump-load.ts';
 import type { CrossSlot } from '../../common/message/cross-slot.ts';
@@ -56,8 +56,8 @@ export const forwardedRequestOf = ({ kind, change }: SharedOrder): readonly Buff
 export const REREAD = 'REREAD';
 
 /**
- * `NOTHING` is a no-op that is sent after a declaration on the same link. Its reply shows that the declaration has
- * arrived.
+ * Builds a request for one step of rereading the users file (`ACL LOAD`). `NOTHING` is a no-op that a server sends
+ * right after its list of users, on the same link, so the reply confirms that the list has arrived.
  */
 export const rereadForwardedRequestOf = (step: 'DIGEST' | 'DECLARE' | 'NOTHING'): readonly Buffer[] =>
   [REREAD, step].map((word) => Buffer.from(word));
@@ -83,8 +83,8 @@ export function orderForwardedRequestIn([kind, json]: readonly Buffer[]): Shared
 }
 
 /**
- * Why the leader refused a forwarded change, if it did. An undefined reply means that the leader is too old to support
- * it.
+ * The leader's reason for refusing a forwarded change, or undefined on success. An undefined `reply` means that the
+ * leader's version does not support the request.
  */
 export function refusalIn(reply: Reply | undefined): Refusal {
   if (reply === undefined) return 'the leading coordination server does not support this: upgrade it first';

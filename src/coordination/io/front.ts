@@ -213,7 +213,7 @@ export class Front {
     return this.#options.leader.noteRewrite(step);
   }
 
-  /** `min-replicas-to-write`, as CONFIG SET has given it to the slave in the same process. */
+  /** Passes on the `min-replicas-to-write` that CONFIG SET has set on the slave in the same process. */
   noteReplicasToWrite(count: number | undefined): void {
     this.#options.runner.noteReplicasToWrite(count);
   }
@@ -281,9 +281,7 @@ export class Front {
     return (await runner.order(order, by)) ?? (await leader.usersUnheard(order.kind));
   }
 
-  /**
-   * Restarts the gateway, because the cluster that was found differs in settings that a running gateway cannot change.
-   */
+  /** Restarts the gateway when the cluster's actual settings differ from those that the gateway was started with. */
   async #serveAnew(): Promise<void> {
     if (this.#isMoving) return;
     this.#isMoving = true;
@@ -358,11 +356,11 @@ const configurationOf = (config: CoordinationConfig): Settings =>
   new Settings([
     ['maxclients', `${clientsMax()}`],
     loglevelFor(config.logLevel),
-    // A password is not shown to anybody.
+    // Passwords are omitted.
     ...Object.entries(coordinationSettings)
       .filter(([, setting]) => !('form' in setting) || setting.form !== 'password')
       .flatMap(([name, setting]) =>
-        // The keys of a config are the names of its settings.
+        // The cast is safe: `config` has the same keys as `coordinationSettings`.
         namesOf(setting).map((option) => [option, textOf(config[name as keyof CoordinationConfig])] as const),
       ),
   ]);

@@ -10,7 +10,7 @@ import type { Identity } from '../health/heartbeat-tally.ts';
 
 export type KeyOf = (start: Identity) => Buffer;
 
-/** `secret`: in hex. */
+/** Returns a function that derives the keys from `secret`, a hex string. */
 export function heartbeatKeys(secret: string): KeyOf {
   const key = Buffer.from(secret, 'hex');
   return ({ slave, store, bootNonce }) =>

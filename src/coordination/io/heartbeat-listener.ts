@@ -1,13 +1,13 @@
 /**
  * Heartbeat listener: the UDP port for slaves' heartbeats.
  *
- * It decodes heartbeats, passes them on and sends the answers. Datagrams that cannot be decoded are counted, and so are
- * heartbeats that their slaves have not signed. An answer that cannot be sent is dropped: for the slave it is one more
- * lost datagram, and its next heartbeat asks again. It also replies to the echo of `piazza-client doctor`.
+ * The listener decodes heartbeats, passes them on, and sends the answers. It counts malformed datagrams and invalid
+ * signatures. An answer that cannot be sent is dropped, which the slave treats like any lost datagram. The listener
+ * also replies to echo requests from `piazza-client doctor`.
  *
  * Invariants
  *   1. Nothing is passed on after `close`.
- *   2. `readOnce` ends, whatever arrives meanwhile.
+ *   2. `readOnce` always completes, even if datagrams keep arriving.
  */
 import type { RemoteInfo, Socket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
@@ -71,7 +71,7 @@ export async function listenForHeartbeats(options: ListenerOptions): Promise<Hea
   const socket = openUdp(family, isIpv6Only);
   const counts = { arrived: 0, malformed: 0, forged: 0 };
   let isOpen = true;
-  // Node throws at port 0, which a forged datagram can name as its sender.
+  // Node throws when sending to port 0, which a forged datagram can give as its source port.
   const maySend = ({ port }: Address): boolean =>
     isOpen && port > 0 && socket.getSendQueueCount() < ANSWERS_WAITING_MAX;
   const echo = (to: Address): void => {
@@ -122,11 +122,11 @@ async function bind(socket: Socket, host: string, port: number): Promise<void> {
   try {
     socket.setRecvBufferSize(RECEIVE_BUFFER_BYTES);
   } catch {
-    // Some systems refuse instead of giving what they can. The default buffer holds the heartbeats of many slaves, too.
+    // Some systems reject a size above their limit instead of capping it. The default size is enough for many slaves.
   }
 }
 
-/** Waits one turn of the event loop after the other, until one brings no datagram. */
+/** Calls `done` after the first event-loop turn in which no datagram arrives. */
 function readOn(counts: { readonly arrived: number }, done: () => void, turn: number): void {
   const before = counts.arrived;
   setImmediate(() => {

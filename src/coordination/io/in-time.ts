@@ -1,4 +1,4 @@
-/** A bound on the wait for an answer. */
+/** A timeout for a promise. */
 
 /** Resolves with undefined if `value` takes longer than `msMax`. */
 export async function inTime<Value>(value: Promise<Value>, msMax: number): Promise<Value | undefined> {

@@ -2,12 +2,12 @@
  * Opens the directory of the metadata log (journal), and derives from its contents the journal with which this server
  * starts.
  *
- *     directory ─► store ─┬─ a journal       its cluster, with the settings of this start
- *                         ├─ empty           others may have the journal; if nobody has, a new cluster
+ *     directory ─► store ─┬─ a journal       the existing cluster, with this server's options applied
+ *                         ├─ empty           the journal is fetched from a replica, or else a cluster is created
  *                         ├─ damaged         set aside, if there are other servers
  *                         └─ anything else   refused, with a message that says what to do
  *
- * The journal always waits for the disk, whatever the slaves' `--durability`. The format of the records is in `journal.ts`.
+ * Journal commits are always fsynced, whatever the slaves' `--durability`. The record format is in `journal.ts`.
  */
 import { epoch, EARLIER_DATABASES_MAX } from '../../common/ids.ts';
 import { createHash, randomBytes } from 'node:crypto';
@@ -61,7 +61,10 @@ import { withMembersMin } from '../membership/members-min.ts';
 const CLUSTER_ID_BYTES = 16;
 const SECRET_BYTES = 32;
 
-/** Enough for the records of a thousand partitions, so that a cluster heals although the disk of its journal is full. */
+/**
+ * The size of a log segment. One segment holds the records of a thousand partitions, so that the cluster can heal even
+ * when the journal's disk is full.
+ */
 const SEGMENT_BYTES = 1_048_576;
 
 /** The journal cannot be opened. The message tells the user what to do. */
@@ -72,8 +75,8 @@ class JournalError extends Error {
 export interface JournalOptions {
   readonly dir: string;
   /**
-   * Whether there are other servers. If so, a damaged journal is set aside, and the empty directory is a new voter
-   * (J5).
+   * Whether there are other coordination servers. If so, a damaged journal is moved aside, and this server rejoins as a
+   * new, empty replica of the journal (J5).
    */
   readonly hasOthers: boolean;
   readonly warn: (text: string) => void;
@@ -89,7 +92,7 @@ export interface JournalDirectory {
   readonly hasLostJournal: boolean;
 }
 
-/** The position given to a journal that was never replicated. It counts as one change, with one voter. */
+/** The log position assumed for a journal that was never replicated: its whole content counts as the first change. */
 const FIRST = { term: 0, number: 1 };
 
 /** Rejects with a `JournalError` if the directory is in use, unwritable, damaged, or holds something else. */
@@ -142,7 +145,7 @@ export function journalOfStart(
       : areOptionsNew
         ? withSettings(known, wanted, warn)
         : withoutEarlierLimit(known, wanted);
-  // A new cluster takes its `maxmemory` from the options, whoever has written them.
+  // A new cluster always takes `maxmemory` from the options. An existing cluster does so only if they were edited.
   const asked = known === undefined ? maxmemoryOf(config) : edit;
   const kept = recordOfStart(known, asked, warn);
   const users = isForced ? beyondAllVersions(kept) : kept;
@@ -156,7 +159,7 @@ export function journalOfStart(
   return { ...started, settings, heartbeatSecret, ...(users && { users }) };
 }
 
-/** What `--script-time-limit` was by default before this feature version. */
+/** The old default of `--script-time-limit`, and the feature version that changed the default. */
 const EARLIER_LIMIT = { ms: 5_000, beforeLevel: 9 };
 
 /**
@@ -177,15 +180,18 @@ function recordOfStart(
   return withMaxmemoryOptions(known?.users, optionsAt(known?.level ?? FEATURE_VERSION, edit, warn));
 }
 
-/** Raises the users' version above any that a forced quorum may have lost, since servers pass on the highest (S2). */
+/**
+ * Raises the version of the ACL users above any version that was lost in a `force-quorum`. Servers adopt the highest
+ * version, so they would otherwise bring back the lost users (S2).
+ */
 const beyondAllVersions = (users: UsersRecord = { version: 0, lines: linesOf(openUsers) }): UsersRecord => ({
   ...users,
   version: Math.max(users.version + 1, Math.floor(wallNow())),
 });
 
 /**
- * After a forced quorum, skips the epochs that the lost voters may have given out (J13). Members that elect their owner
- * count epochs by themselves.
+ * After a `force-quorum`, skips the epochs that the lost servers may have assigned (J13). This is not needed with
+ * `raft`, where each partition's replicas choose their own epochs.
  */
 function beyondLostEpochs(journal: Journal, isForced: boolean): Journal {
   if (!isForced || traits[journal.settings.replication].isSelfGoverned) return journal;
@@ -202,8 +208,8 @@ export function markOfOptions(config: CoordinationConfig, declared: DeclaredUser
   // The users are hashed without their no-op rules, to match the hashes stored in existing data directories.
   const marked = declared?.kind === 'replace' ? { ...declared, fullLines: undefined } : declared;
   const lines = marked && linesOf(usersBy(marked, openUsers, []));
-  // Stored hashes also include the earlier default script time limit. Setting that value explicitly must change the
-  // hash.
+  // Existing hashes were computed with the old default script time limit, so that value stands for "not set". Setting
+  // the same value explicitly must still change the hash.
   const { scriptTimeLimitMs = EARLIER_LIMIT.ms } = config;
   const asked = config.scriptTimeLimitMs === EARLIER_LIMIT.ms ? [EARLIER_LIMIT.ms] : [];
   const options = [clusterSettingsOf({ ...config, scriptTimeLimitMs }), lines, ...boundOf(config), ...asked];
@@ -216,8 +222,8 @@ const boundOf = (config: CoordinationConfig): readonly Maxmemory[] =>
 
 interface JournalStoreDeps {
   /**
-   * Whether this server was started with other options than before. Only then do settings change, not on a takeover
-   * (J14).
+   * Whether this server's options differ from those of its previous start. Only changed options alter the cluster's
+   * settings; a mere change of leader does not (J14).
    */
   readonly areOptionsNew: boolean;
   /** A change to the `maxmemory` options that no leader has applied since this server started (M8). */
@@ -277,13 +283,13 @@ export function journalIn(store: OrderedStore, dir: string): Journal | undefined
   }
 }
 
-/** Whether the store is empty, apart from the records that a voter has even without a journal. */
+/** Whether the store is empty, apart from the identity and election records that exist even without a journal. */
 const isEmpty = (store: OrderedStore): boolean =>
   store
     .range(Buffer.from([0]), Buffer.from([0xff]), { records: VOTER_KEYS.length + 1, bytes: Infinity })
     .every(({ key }) => VOTER_KEYS.some((own) => own.equals(key)));
 
-/** Turns an error of the store into one that says what to do. Other errors are returned as they are. */
+/** Wraps a storage error in a `JournalError` that tells the user what to do. Other errors are returned unchanged. */
 function readable(error: unknown, dir: string): unknown {
   if (error instanceof LaterFormat)
     return new JournalError(`the metadata log in ${dir} ${error.message}`, { cause: error });

@@ -1,9 +1,10 @@
 /**
- * When this server was last in contact with a leader, or led, by its own clock. After a forced quorum, writes from then on
- * may be missing (J13).
+ * Records the wall time at which this server last was the leader or heard from the leader. If an operator runs
+ * `force-quorum` here, writes made after that time may be missing (J13).
  *
- * Invariant: the time may be too early, but not too late. So a contact counts only when another follows well after it: a
- * server that wakes from a pause first reads what a leader sent long ago. And the file needs no fsync.
+ * Invariant: the recorded time may be too early, but never too late. A server that wakes from a pause first reads old
+ * messages from the leader, so a contact is recorded only when another contact follows well after it. Losing an update
+ * only makes the time earlier, so the file needs no fsync.
  */
 import { constants, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -26,7 +27,7 @@ const CONFIRM_MS_MIN = 2_000;
 const DIGITS = 16;
 
 interface LastContactOptions {
-  /** Without a file, the time is not kept across restarts. */
+  /** The file that stores the time. If undefined, the time is lost on restart. */
   readonly file: string | undefined;
   /**
    * A contact counts once another contact follows at least this much later. This must exceed the timeout for a silent
@@ -34,8 +35,8 @@ interface LastContactOptions {
    */
   readonly confirmMs: number;
   /**
-   * Whether this server holds the journal. If not, its contacts say nothing about the journal that a forced quorum
-   * uses.
+   * Whether this server has a replica of the metadata log. If not, `force-quorum` would use another replica, whose age
+   * this server's contacts do not show.
    */
   readonly isVoter: () => boolean;
   readonly log: Pick<Log, 'warn'>;
@@ -105,7 +106,9 @@ export class LastContact {
   }
 }
 
-/** A single server needs no file, since no other servers can make progress without it. */
+/**
+ * Creates this server's `LastContact`. A sole coordination server needs no file, since it cannot fall behind others.
+ */
 export const lastContactOf = (config: CoordinationConfig, voter: Voter, log: Log): LastContact =>
   new LastContact({
     file: config.coordination.length > 1 ? resolve(config.dir, FILE) : undefined,

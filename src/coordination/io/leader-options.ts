@@ -25,7 +25,7 @@ export interface LeaderOptions {
    * This process's resource usage. Undefined if a slave in the same process reports it, or before the ports are open.
    */
   readonly usage: () => Usage | undefined;
-  /** Called when the coordinator has begun. */
+  /** Called when this server has become the leader, and has started its coordinator. */
   readonly begun: () => void;
   /** Called when another server leads, with the state that it has sent. */
   readonly follows: (leader: Leading) => void;
@@ -36,6 +36,6 @@ export interface LeaderOptions {
   readonly forwardedRequest: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
   /** Called with a pub/sub message that a client of another server has published. */
   readonly published: (words: readonly Buffer[]) => void;
-  /** What INFO says of the cluster. */
+  /** The cluster-wide sections of INFO. */
   readonly info: () => readonly InfoSection[];
 }

@@ -1,7 +1,7 @@
 /**
  * Drives the leader election: finds the metadata log (journal), and runs the coordinator while this server leads.
  *
- *     slaves register ─► `leading/leadership.ts` ─► the journal of this start is durable ─► the coordinator begins
+ *     slaves register ─► `leading/leadership.ts` ─► the leader's first commit is durable ─► the coordinator begins
  *     servers connect
  *
  * Until this server leads, its state reflects the local copy of the journal, and registering slaves wait, or are
@@ -46,14 +46,16 @@ import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
 import { isAlone } from '../leading/company.ts';
 
 /**
- * A registration is refused after this wait. After 5 s the slave would leave without knowing why
- * (`slave/io/control-link.ts`).
+ * How long a registering slave may wait for a leader before it is refused with a reason. This is below the slave's own
+ * timeout of 5 s (`slave/io/control-link.ts`).
  */
 const ANSWER_MS = 4_000;
 
 const RESIGN_MS = 20;
 
-/** The number of voters with `--keepers all`. More would only cost time: five survive the loss of any two. */
+/**
+ * The number of voters (journal replicas) with `--keepers all`. Five survive any two failures; more only add latency.
+ */
 const VOTERS_MAX = 5;
 
 export class Leader {
@@ -183,7 +185,8 @@ export class Leader {
   }
 
   /**
-   * The epoch history. While this server leads, epochs that a forced quorum skips count even before they are stored.
+   * Which epochs the cluster has used or skipped. On the leader, this includes epochs skipped by a `force-quorum` that
+   * is not durable yet.
    */
   get #history(): EpochHistory | undefined {
     const stored = this.#storedHistory.at(this.#options.directory.voter.durable);
@@ -194,12 +197,12 @@ export class Leader {
     return historyOf(last, lost, this.#runner?.state.view.configurations ?? this.#journal.configurations);
   }
 
-  /** Whether the coordinator has begun. */
+  /** Whether this server is the leader, and its coordinator is running. */
   get isLeading(): boolean {
     return this.#runner?.isRunning === true;
   }
 
-  /** The server that leads, if it is another one that can be reached. */
+  /** The leader, if this server is a standby that is connected to it. */
   get elsewhere(): Leading | undefined {
     return this.isLeading ? undefined : this.#peers.standby.leader;
   }
@@ -269,7 +272,7 @@ export class Leader {
     return this.#journals.firstUsers(this.#journal);
   }
 
-  /** The receiver for the users that this server's config files declare. */
+  /** The object through which this server announces the ACL users in its config files to the other servers. */
   get declarer(): Declarer {
     return this.#peers;
   }
@@ -304,7 +307,7 @@ export class Leader {
     if (this.#runner !== undefined) this.#look();
   }
 
-  /** Postpones the next periodic check while another server leads and is heard. */
+  /** On a standby, handles a message from the leader, and postpones the next periodic check. */
   #standBy(): void {
     if (this.isLeading) return;
     this.#noteContact();
@@ -351,7 +354,8 @@ export class Leader {
     if (message.kind === 'usage') return this.roster.reported(link, message);
     if (message.kind === 'register') {
       const machine = this.#options.links().machineOf(link);
-      // A slave that knows a lost epoch will be refused, and its replica of the metadata log must stay as it is (J13).
+      // A slave that knows an epoch lost in a `force-quorum` will be refused. Hide its replica of the metadata log, so
+      // that the replica is not overwritten (J13).
       const isAhead = isLostEpoch(this.#history?.lost ?? [], message.epoch);
       const registration = isAhead ? { ...message, keeper: undefined } : message;
       this.#leadership.registered(link, { registration, machine }, now());
@@ -434,7 +438,7 @@ export class Leader {
     this.#peers.standbys.tellAll(notice);
   }
 
-  /** When a slave was last reported busy, to this server or by the leader, or when the leader last changed. */
+  /** The last time that a slave was reported busy or the leader changed. Request timeouts restart at that time. */
   get busyAt(): Instant {
     const heardAt = later(this.#runner?.state.busy.at ?? LONG_AGO, this.#peers.standby.busyAt);
     return later(heardAt, this.#leadership.changedAt);
@@ -445,8 +449,8 @@ export class Leader {
   }
 
   /**
-   * Waits for the standbys to confirm a change of users or functions. Resolves with a text naming those that do not
-   * (S1, L9).
+   * Waits for the standbys to confirm a change of users or functions. Resolves with an error message that names any
+   * standbys that did not confirm (S1, L9).
    */
   usersUnheard(kind: SharedOrder['kind']): Promise<string | undefined> {
     return this.#peers.standbys.usersUnheard(kind);

@@ -1,8 +1,8 @@
 /**
  * Exchanges pub/sub messages and scripts between a coordination server's gateway and all other servers.
  *
- * In `piazza-server` this gateway has no subscribers, so it stays out of the pub/sub mesh, and messages that the
- * dashboard publishes go through the relay.
+ * Servers exchange messages over direct links, the mesh. In `piazza-server` this gateway has no subscribers, so it does
+ * not join the mesh, and sends the messages that the dashboard publishes through `Relay` instead.
  */
 import type { Address } from '../../common/address.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
@@ -19,7 +19,7 @@ import type { Leader } from './leader.ts';
 
 interface MessagesOptions extends Pick<PubSubOptions, 'book' | 'settings'> {
   readonly leader: Leader;
-  /** How many coordination servers the settings name. */
+  /** The number of configured coordination servers. */
   readonly servers: number;
   readonly secret: ClusterSecret | undefined;
   readonly log: Log;
@@ -57,13 +57,13 @@ export class Messages {
     };
   }
 
-  /** `view` is the leader's view. */
+  /** Updates the links to slaves from the leader's view of the cluster. */
   follow(view: View): void {
     this.#mesh?.follow(view);
     this.#relay.follow(dialListOf(view));
   }
 
-  /** Other coordination servers may have come or gone. */
+  /** Updates the links to the other coordination servers, which may have joined or left. */
   refresh(): void {
     const gateways = new Map<string, Address>();
     const all = this.#leader.otherGateways;

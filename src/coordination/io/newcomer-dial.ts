@@ -1,5 +1,5 @@
 /**
- * Dials a slave that wants to register, at the addresses that clients and other slaves will be told.
+ * Checks that a registering slave is reachable at the addresses that it advertises to clients and other slaves.
  *
  * Reaching the slave from here is not enough, because a loopback address means a different machine to each caller. So a
  * slave with a loopback address must have connected over the loopback, and it cannot share a cluster with slaves on
@@ -12,12 +12,12 @@ import type { Registration } from '../../common/message/control.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
 import type { SlaveRecord } from '../../common/view.ts';
 
-/** Long enough to survive the loss of a first packet, and well below the time that a slave waits for its answer. */
+/** The connect timeout: long enough to survive a lost SYN, and well below the slave's registration timeout. */
 const DIAL_MS = 2_000;
 
 /**
- * The port of an exited process refuses connections at once. After this long without an answer, the failure timeout
- * decides.
+ * The timeout for probing whether a slave has exited. A closed port refuses at once; if the probe times out, the normal
+ * heartbeat timeout decides.
  */
 const PROBE_MS = 200;
 
@@ -85,15 +85,15 @@ async function elsewhereOf(others: Newcomer['others']): Promise<string | undefin
 }
 
 /**
- * Whether a slave's process has certainly ended. `from`: where its last control link came from. A name may lead to an address that
- * the process does not have, or no longer has, and a refusal there proves nothing (I18).
+ * Whether a slave's process has certainly exited. `from` is the source address of its last control link. DNS may return
+ * a stale or wrong address for the slave, and a refused connection at such an address proves nothing (I18).
  */
 export async function hasEnded({ host, peerPort }: SlaveRecord, from: string | undefined): Promise<boolean> {
   if (!isName(host)) return isGone(host, peerPort, PROBE_MS);
   const known = await addressesOf(host);
   const own = known.filter((address) => from !== undefined && plainAddress(address) === plainAddress(from));
   const addresses = own.length > 0 || names.troubleOf(host) !== undefined ? own : known;
-  // The slave need not listen at the address from which it dials, so none of its other addresses may be open.
+  // The slave may listen on another address than it connects from, so check that its port is not open on the others.
   const others = known.filter((address) => !addresses.includes(address));
   const proofs = await Promise.all([
     ...addresses.map((address) => isGone(address, peerPort, PROBE_MS)),

@@ -1,5 +1,5 @@
 /**
- * The observer: answers questions about the cluster, over RESP and over HTTP.
+ * The observer: answers status queries about the cluster, over RESP and over HTTP.
  *
  * Answers are computed from the coordinator's state, and cached until that may have changed, because dashboards and
  * tests poll many times a second. The observer changes nothing itself: it passes admin commands to the coordinator.
@@ -80,7 +80,7 @@ export class Observer {
   }
 
   /**
-   * The machines' part of the status. Unlike `/safez`, it sends no requests, so that a silent machine cannot delay it.
+   * The per-host part of the status. Unlike `/safez`, this sends no requests, so a silent host cannot delay the status.
    */
   #machines({ slaves }: Status): Pick<Status, 'slaves' | 'machines' | 'safety' | 'zoneSafety'> {
     const { state } = this.#runner;
@@ -104,7 +104,7 @@ export class Observer {
     };
   }
 
-  /** Which server leads and is heard by a majority, as far as this one knows. */
+  /** Where the leader is, as far as this server knows. A leader without a quorum counts as `none`. */
   get leader(): 'here' | 'elsewhere' | 'none' {
     if (this.#leader.isHeard) return 'here';
     return this.#leader.heardLeader === undefined ? 'none' : 'elsewhere';
@@ -114,7 +114,7 @@ export class Observer {
     return this.#leader.keeping;
   }
 
-  /** `hasEvents`: whether the reader is allowed to see events. */
+  /** Diagnoses the cluster. The event log is used only if the user may see it (`hasEvents`). */
   diagnosis(status: Status, hasEvents: boolean): Diagnosis {
     const events = hasEvents ? eventsSince(this.#runner.state.chronicle, 0) : [];
     return diagnose({ status, events, now: Date.now(), timeOfDay: utcTimeOf });
@@ -180,7 +180,7 @@ export class Observer {
     return jsonOf(eventsSince(this.#runner.state.chronicle, Number(since)));
   }
 
-  /** `[id, stage]` of the move that is under way, or else of the last one; empty if there was none. */
+  /** `[id, stage]` of the current or last move (a live migration from or to Redis). Empty if there never was a move. */
   get #move(): Reply {
     if (!this.#leader.isLeading) return fault('CLUSTERDOWN', 'no coordination server leads');
     const { move } = this.#runner.state.users.durable;
@@ -237,7 +237,7 @@ export class Observer {
           ['piazza_records_applied', sumOf('appliedRecords')],
         ],
       ],
-      // The sum of what the slaves last reported. DBSIZE counts exactly.
+      // These key counts are summed from the slaves' last reports, so they may lag. DBSIZE gives the exact count.
       keyspaceSection(
         withExpiring(
           keyspaceOf(slaves),

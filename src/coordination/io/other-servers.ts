@@ -1,12 +1,12 @@
 /**
- * The links that this coordination server opens to all others, to follow them (`message/servers.ts`).
+ * This server's outgoing links to all other coordination servers. The messages are in `message/servers.ts`.
  *
- *     dialling ─► attend ─► attended, with the name of its directory ─┬─ ours: this is our own address
- *        ▲                                                            └─ another: it stays, and each says now and then
- *        └────────────── closed, or silent ◄──────────────────────────── that it is there
+ *     dialling ─► attend ─► attended, with the other end's store id ──┬─ ours: this is our own address
+ *        ▲                                                            └─ another: the link stays open, and both
+ *        └────────────── closed, or silent ◄──────────────────────────── ends send keep-alives
  *
- * The servers in `--coordination` are dialled for ever. Others are *met* when they connect to us, or when another
- * server names them, and forgotten when they are gone.
+ * The servers listed in `--coordination` are redialled for ever. Further servers are discovered ("met") when they
+ * connect to us or another server names them, and are forgotten when they disconnect.
  */
 import { isName, names } from '../../common/io/names.ts';
 import { type Address, formatAddress } from '../../common/address.ts';
@@ -42,18 +42,18 @@ const PUBLISHED_BYTES_MAX = 4 << 20;
 const SERVERS_MAX = 64;
 
 export interface ServerEvents {
-  /** How we greet a server at this moment: the first messages on a link. */
+  /** The messages to send first on a new link. */
   greeting(): readonly FromServer[];
   /** The periodic message that shows the others that this server is alive. */
   sign(): FromServer;
-  /** The server at the address `server` has sent a request to our voter. */
+  /** The server at the address `server` has sent a request to our voter (our replica of the metadata log). */
   asked(server: string, question: Question, answer: (answer: Answer) => void): void;
   /** A message from `server` has arrived. `host`: the remote address of the link. */
   told(server: string, message: ToServer | ToSlave, host: string): void;
   lost(server: string): void;
-  /** A forced quorum has gone on without this server (J13). */
+  /** Called on learning that an operator has forced a new quorum that excludes this server (J13). */
   superseded(): void;
-  /** `absent` has changed. */
+  /** Called when the set of unreachable servers (`absent`) has changed. */
   absences(): void;
 }
 
@@ -165,7 +165,7 @@ export class OtherServers {
     for (const { link } of this.#others.values()) link?.send(frame);
   }
 
-  /** Sends a pub/sub message to all servers. One with too large a backlog misses it, as a slow client would. */
+  /** Sends a pub/sub message to all servers. A server with too large a backlog misses it, as a slow client would. */
   publish(words: readonly Buffer[]): void {
     if (this.#others.size === 0) return;
     const frame = encodeControl({ kind: 'published', words: words.map((word) => word.toString('latin1')) });
@@ -200,7 +200,9 @@ export class OtherServers {
     dialLink({ ...other.address, ...timeouts, secret, handler }).catch(() => this.#dialLater(name, other));
   }
 
-  /** Dials a listed server again later. A discovered one is forgotten, since it connects to us if it comes back. */
+  /**
+   * Schedules a redial of a listed server. A discovered server is forgotten instead; it will connect to us on return.
+   */
   #dialLater(name: string, other: Other): void {
     if (this.#others.get(name) !== other) return;
     if (other.isMet) this.#forget(other);
@@ -319,7 +321,7 @@ export class OtherServers {
   #onSelf(other: Other): void {
     const name = formatAddress(other.address);
     const place = this.#options.servers.findIndex((address) => formatAddress(address) === name);
-    // The name of another server may have led to an address that this one has taken over.
+    // Stale DNS may resolve another server's name to an address that this server now has.
     if (place >= 0 && this.#place >= 0 && place !== this.#place && isName(other.address.host))
       return this.#hangUp(other, this.#options.own, 'its name leads to this server');
     this.#forget(other);

@@ -1,10 +1,10 @@
-/** Which of the listed coordination servers this one is. */
+/** Finds this server's own entry in the configured list of coordination servers. */
 import { hostname, networkInterfaces } from 'node:os';
 import { type Address, dialHost, formatAddress, isAnyHost } from '../../common/address.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 
 export interface OwnEntry {
-  /** The host of this server's entry in the list, if the program has found that out, as `piazza-server` does. */
+  /** The host in this server's list entry, if the caller already knows it, as `piazza-server` does. */
   readonly listedHost?: string | undefined;
 }
 
@@ -20,7 +20,7 @@ function ownHostsOf({ host }: CoordinationConfig): ReadonlySet<string> {
 const placeOf = ({ coordination, peerPort }: CoordinationConfig, own: ReadonlySet<string>): number =>
   coordination.findIndex((server) => server.port === peerPort && own.has(server.host));
 
-/** This server's address: its entry in the list if it has one, since the others know it by that. */
+/** This server's address. Its list entry is preferred, since the other servers identify it by that entry. */
 export const addressOf = (
   { coordination, host, peerPort: port }: CoordinationConfig,
   place: number,

@@ -1,8 +1,8 @@
 /**
  * This server's connections to the other coordination servers. Each pair of servers has two links:
  *
- *     their link to us ─► Standbys    what we tell them while we lead
- *     our link to them ─► Standby       what they tell us while they do
+ *     their link to us ─► Standbys    carries our state while we are the leader
+ *     our link to them ─► Standby     carries their state while they are the leader
  *
  * Both links carry election messages (`leading/leadership.ts`).
  */
@@ -51,7 +51,7 @@ export interface PeersOptions {
   readonly voter: Voter;
   readonly servers: readonly Address[];
   readonly place: number;
-  /** Where others find this server. */
+  /** The address at which other servers reach this server. */
   readonly address: string;
   readonly beside: SlaveId | undefined;
   readonly zone: string | undefined;
@@ -66,15 +66,15 @@ export interface PeersOptions {
   readonly ports: () => ServerPorts;
   readonly usage: () => Usage | undefined;
   readonly declarations: HeardDeclarations;
-  /** Called when the users that the servers' config files declare have changed. */
+  /** Called when the ACL users defined in any server's config files have changed. */
   readonly declared: (all: Declarations) => void;
-  /** Called when another server has sent a request to our voter. */
+  /** Called when another server has sent a request to our voter (our replica of the metadata log). */
   readonly asked: () => void;
   /** Our link to another server has ended. */
   readonly lost: () => void;
   /** Another server has answered us, so `gateways` may have changed. */
   readonly reached: () => void;
-  /** `absent` has changed. */
+  /** Called when the set of unreachable servers (`absent`) has changed. */
   readonly absences: () => void;
   readonly forwardedRequest: StandbysOptions['forwardedRequest'];
   readonly published: StandbysOptions['published'];
@@ -86,8 +86,8 @@ const NONCE_BYTES = 12;
 
 export class Peers {
   /**
-   * This gateway's name in the pub/sub mesh. Only other servers learn it, so it proves that a link to the gateway is
-   * theirs.
+   * The random name under which this server's gateway exchanges pub/sub messages with other servers. Clients never
+   * learn the name, so a connection that presents it must come from a server.
    */
   readonly meshName: string | undefined;
   readonly #options: PeersOptions;
@@ -201,7 +201,10 @@ export class Peers {
     return this.standbys.gateways.map((one) => ({ ...one, host: this.#others.hostOf(one.store) }));
   }
 
-  /** The slave in the process of a leader that was replaced although its link is open (J11). */
+  /**
+   * The slave that shares a process with the previous leader, if that leader fell silent with its link still open
+   * (J11).
+   */
   get silentSlave(): SlaveId | undefined {
     const { standby, listed } = this;
     const former = listed.find(({ address }) => formatAddress(address) === standby.leader?.server);
@@ -303,8 +306,8 @@ export class Peers {
   }
 
   /**
-   * Asks all reachable servers to reread their users files. One whose link falls silent is left out, as if it were
-   * down.
+   * Asks all reachable servers to reread their users files. A server that stops responding is left out of the result,
+   * as if it were down.
    */
   async askToReread(step: 'DIGEST' | 'DECLARE'): Promise<ReadonlyMap<string, Reply | undefined>> {
     const ask = async (server: string) =>
@@ -353,12 +356,12 @@ export class Peers {
   }
 
   /**
-   * The reason to refuse a server whose metadata log has diverged from ours through a forced quorum: neither log may
-   * replace the other (J13). A server whose slave has already registered here is exempt, since none of its data depends
-   * on its own log.
+   * The reason to refuse a server whose metadata log has diverged from ours, because an operator ran `force-quorum` on
+   * one side. Neither log may overwrite the other (J13). A server whose slave has already registered here is accepted,
+   * since that slave's data does not depend on the diverged log.
    *
-   * If this server is the one with the lost changes, and the forced quorum has a leader, this server resigns. Its
-   * slaves then go to that leader, which stops them.
+   * If our log has changes that the forced quorum lacks, and the forced quorum has a leader, this server resigns. Our
+   * slaves then connect to that leader, which tells them to stop.
    */
   #divergenceOf({ history: theirs, beside, isLed }: ServerHello): string | undefined {
     const { history, isRegistered, leadership } = this.#options;
@@ -373,8 +376,8 @@ export class Peers {
   }
 
   /**
-   * Whether this server knows changes that the other server's forced quorum has lost. This is checked repeatedly, since
-   * the other server may receive the forced quorum's log after connecting.
+   * Whether our metadata log has changes that the other server's log lost in a `force-quorum`. This is checked on every
+   * keep-alive, since the other server may receive the forced log after connecting.
    */
   #isAheadOf(theirs: EpochHistory | undefined): boolean {
     const ours = theirs && this.#options.history();
@@ -388,8 +391,8 @@ export class Peers {
   }
 
   /**
-   * Disconnects servers that know changes which our forced quorum has lost. Our history may have changed since they
-   * connected: by a forced quorum here, or by a log that we were sent.
+   * Disconnects servers whose metadata logs have changes that our log lost in a `force-quorum`. Such servers may have
+   * connected before the quorum was forced here, or before we received the forced log.
    */
   refuseDiverged(): void {
     const ours = this.#options.history();

@@ -3,8 +3,8 @@
  *
  *     probe ─► standby ── PROBE ──► leader ── `sure` ──► every slave and server ── `is-sure` ──► decision
  *
- * Invariant: a probe succeeds only on answers to a leadership check that was sent after the probe arrived. Links
- * preserve order, so a process that was already stopping has reported that first, and a dead process does not answer.
+ * Invariant: a probe counts only the processes that answer a leadership check (`sure`) sent after the probe arrived. A
+ * dead process does not answer. A stopping process has reported its shutdown before it answers, since links keep order.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -55,8 +55,8 @@ export class Probes {
   }
 
   /**
-   * Probes need no login, so their cost is bounded: one of each kind runs at a time, and later requests share the next
-   * run.
+   * Why the probe fails, or undefined on success. Probes are unauthenticated, so their cost is limited: only one probe
+   * of each kind runs at a time, and requests that arrive meanwhile share the next run.
    */
   whyNot(probe: Probe): Promise<Verdict> {
     const last = this.#last.get(probe) ?? Promise.resolve(undefined);
@@ -71,7 +71,7 @@ export class Probes {
     return next;
   }
 
-  /** Answers a standby. The words are those after `PROBE`. */
+  /** Answers a probe that a standby has forwarded, given the arguments after `PROBE`. */
   async answer([probe, asker = '']: readonly string[]): Promise<Reply | undefined> {
     if (probe !== 'ready' && probe !== 'safe') return undefined;
     const why = await this.#decide(probe, asker as StoreId); // The id is only compared.
@@ -92,7 +92,7 @@ export class Probes {
     const status = this.#status();
     const worded = wordingOf(status);
     if (probe !== 'safe' || !this.#leader.isLeading || !isOneRedis(status)) return worded(why);
-    // Unlike the status, a probe has no other line that says who is down.
+    // Append which servers are down. The status lists them separately, but a probe's reply is just this one line.
     const { state } = this.#runner;
     return worded(why) + downText(state, this.#leader.roster.contacts(state), worded);
   }
@@ -124,7 +124,10 @@ export class Probes {
   }
 }
 
-/** A leader of an earlier version knows no probes, but its standbys must be ready while a cluster is upgraded. */
+/**
+ * Decides a probe locally if the leader's version does not support probes, so that standbys can become ready during a
+ * rolling upgrade.
+ */
 function whyNotWithEarlier(probe: Probe, { view, lost }: Leading): Verdict {
   if (lost.size > 0 || !isFounded(view)) return 'unavailable: some partitions have no live, complete replica';
   return probe === 'ready' ? undefined : 'the leading coordination server cannot tell: upgrade it first';

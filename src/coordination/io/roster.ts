@@ -1,8 +1,8 @@
 /**
  * Lists all coordination servers and slaves for the status and the probes: where they run, and whether they respond.
  *
- * To learn which of them respond right now, the leader sends each a leadership check (J8), which earlier versions
- * answer, too.
+ * To learn which processes respond right now, the leader sends each a leadership check: a request to confirm the
+ * leader's term (J8). Older versions of Piazza answer that request, too.
  */
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
@@ -30,11 +30,11 @@ export type Asked = Question & { readonly kind: 'sure' };
 
 interface RosterOptions {
   readonly own: StoreId;
-  /** Where others find this server. */
+  /** The address at which other servers reach this server. */
   readonly address: () => Address;
   readonly beside: SlaveId | undefined;
   readonly zone: string | undefined;
-  /** Whether this is a name or an address of this machine. */
+  /** Whether `host` is a name or an address of the local host. */
   readonly isOwnHost: (host: string) => boolean;
   readonly leadership: Leadership;
   readonly links: () => ControlLinks;
@@ -169,8 +169,8 @@ export class Roster {
   }
 
   /**
-   * Guesses the host and slave of a server that has not connected since our start. If this server is a `piazza-server`,
-   * the other is assumed to be one, too.
+   * Guesses the host of a server that has not connected since our start, and which slave runs in its process. If this
+   * server is a `piazza-server`, the other server is assumed to be a `piazza-server` too.
    */
   #guessed(address: Address, { slaves }: View): Pick<Seen, 'host' | 'beside'> {
     const { host, port } = address;

@@ -1,6 +1,6 @@
 /**
- * The two places at which a coordination server answers as a Sentinel: its gateway's port, and a port of its own if it has one.
- * Both name the same master (`sentinel-topology.ts`), and none while no leader is heard.
+ * Redis Sentinel emulation in a coordination server, on the gateway's port and optionally on `--sentinel-port`. Both
+ * ports report the same master (`sentinel-topology.ts`), and report no master while the leader is unreachable.
  */
 import { type Address, dialHost } from '../../common/address.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
@@ -40,7 +40,7 @@ interface SentinelsOptions {
 }
 
 export class Sentinels {
-  /** Undefined in `piazza-server`, whose clients do not come to this gateway. */
+  /** The Sentinel on the gateway's port. Undefined in `piazza-server`, whose clients do not use this gateway. */
   readonly atGateway: Sentinel | undefined;
   readonly #options: SentinelsOptions;
   readonly #situation: Situation;
@@ -92,7 +92,7 @@ export class Sentinels {
     await this.#port?.close();
   }
 
-  /** The view, the leader or the other servers may have changed. */
+  /** Recomputes the topology. Call this when the cluster view, the leader or the other servers may have changed. */
   refresh(): void {
     this.atGateway?.refresh();
     this.#port?.refresh();
@@ -115,7 +115,10 @@ export class Sentinels {
     return (kind === 'port' ? gatewaySentinelTopologyOf : sentinelTopologyOf)(knowledge, this.#situation);
   }
 
-  /** The leader's gateway. A single server names its own even before it leads, since commands wait there. */
+  /**
+   * The address of the leader's gateway. A sole server returns its own gateway even before it is elected, since the
+   * gateway queues commands until then.
+   */
   #leadingGateway(): Address | undefined {
     const { config, leader, isBeside, gateway } = this.#options;
     const { heardLeader } = leader;

@@ -1,7 +1,7 @@
 /**
  * The standby's side: holds the state received from the leader, and forwards clients' requests to the leader.
  *
- * Several servers may claim to lead, because one was replaced and has not heard of it. The highest term counts.
+ * Several servers may claim to lead, because a deposed leader may not know yet. The server with the highest term wins.
  */
 import type { Partition } from '../../common/ids.ts';
 import { now } from '../../common/io/clock.ts';
@@ -28,7 +28,7 @@ export interface Leading extends ServerPorts {
   readonly term: number;
   readonly view: View;
   readonly lost: ReadonlySet<Partition>;
-  /** What INFO says of the cluster. It comes a moment after the rest. */
+  /** The cluster-wide sections of INFO. They arrive shortly after the other fields. */
   readonly info?: readonly InfoSection[];
 }
 
@@ -100,7 +100,7 @@ export class Standby {
       if (isMeant(server)) this.#finish({ number, reply: undefined }, LOST);
   }
 
-  /** Raises the events for all that is known from the leader, if there is one. */
+  /** Calls the `users` and `follows` handlers with the current leader's state. Does nothing without a leader. */
   showAll(): void {
     const { leader } = this;
     if (leader === undefined) return;

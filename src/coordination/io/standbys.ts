@@ -43,7 +43,7 @@ export interface StandbysOptions {
   readonly hostOf: (link: LinkId) => string;
   /** The local address of a link. */
   readonly ownHostOf: (link: LinkId) => string | undefined;
-  /** What INFO says of the cluster. */
+  /** The cluster-wide sections of INFO. */
   readonly info: () => readonly InfoSection[];
   /** Called with a pub/sub message that a client of another server has published. */
   readonly published: (words: readonly Buffer[]) => void;
@@ -78,7 +78,7 @@ export class Standbys {
   readonly #known = new Map<LinkId, AttachedStandby>();
   /** Callbacks that wait for a standby to confirm a version of the users. */
   readonly #heard: (() => void)[] = [];
-  /** Undefined while this server does not lead. */
+  /** The state that standbys are sent. Undefined while this server does not lead. */
   #court: Court | undefined;
 
   constructor(options: StandbysOptions) {
@@ -135,7 +135,7 @@ export class Standbys {
     if (this.#court !== undefined) this.#welcome([link], this.#court);
   }
 
-  /** This server leads from here on. */
+  /** Sends the full state to all standbys. Call this when this server becomes the leader. */
   lead(court: Court): void {
     this.#court = court;
     this.#welcome([...this.#known.keys()], court);
@@ -174,8 +174,8 @@ export class Standbys {
   }
 
   /**
-   * Resolves when all standbys have confirmed the newest users, or after a timeout with a text naming those that have
-   * not.
+   * Waits for all standbys to confirm the newest version of the users. Resolves with undefined on success or, after a
+   * timeout, with an error message that names the missing standbys.
    */
   async usersUnheard(kind: SharedOrder['kind']): Promise<string | undefined> {
     const { version = 0 } = this.#court?.users ?? {};

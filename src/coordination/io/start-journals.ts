@@ -1,8 +1,9 @@
 /**
- * Prepares the journal with which this server begins to lead. The server's options change the cluster's settings only
- * if they differ from those of its previous run, so a mere takeover changes nothing (J14). The users come from the
- * config files of all servers (S4). A changed `maxmemory` option is sent to the first leader after the start, whichever
- * server that is (M8).
+ * Prepares the metadata log (journal) with which this server begins to lead.
+ *
+ * The server's options change the cluster's settings only if they were edited since its previous run, so a change of
+ * leader alone changes nothing (J14). The ACL users are merged from the config files of all servers (S4). An edited
+ * `maxmemory` option is applied by the first leader that this server sees, which may be another server (M8).
  */
 import { resolve } from 'node:path';
 
@@ -48,7 +49,7 @@ const declaredIn = ({ users }: Journal): Declared => ({
 });
 
 export class StartJournals {
-  /** This server's name, as messages for people give it. */
+  /** This server's name in logs and error messages. */
   readonly name: string;
   readonly declarations: HeardDeclarations;
   readonly #options: Options;
@@ -56,7 +57,8 @@ export class StartJournals {
   /** The mark (hash) of the options that have already been applied to the cluster. */
   #counted: string | undefined;
   /**
-   * The `maxmemory` options as last applied. Undefined if they were edited, and an earlier version did not store them.
+   * The `maxmemory` options that were last applied. Undefined if unknown: older Piazza versions stored only a hash,
+   * which no longer matches once the options are edited.
    */
   #settled: SettledOptions | undefined;
   #writing: SettledOptions | undefined;
@@ -83,7 +85,7 @@ export class StartJournals {
     // A server with a new directory may be joining a running cluster, so its options do not count as a change.
     const isStandingBy = config.coordination.length > 1 && clusterIn(options.directory.store) === undefined;
     this.#counted = own.options ?? (isStandingBy ? this.#mark : undefined);
-    // A crash may have cut a CONFIG REWRITE short after it has replaced the file.
+    // The server may have crashed during a CONFIG REWRITE, after the config file was already replaced.
     const isWritten = own.writing !== undefined && isSameMaxmemory(maxmemory, own.writing.options);
     const unchanged = this.#counted === this.#mark ? { options: maxmemory } : undefined;
     this.#settled = isWritten ? own.writing : (own.settled ?? unchanged);
@@ -122,7 +124,10 @@ export class StartJournals {
     return isNewcomer && config.secretFile !== undefined && isOpen(all) ? undefined : all;
   }
 
-  /** Merges in the users that the connected servers declare, so that no client is served under outdated users first. */
+  /**
+   * Merges the ACL users from the connected servers' config files into the journal, so that the new leader never serves
+   * clients with outdated users.
+   */
   withUsers(found: StartJournal): StartJournal {
     const journal = this.#isForced ? this.#withGone(found) : found;
     const before = declaredIn(journal);
@@ -157,9 +162,9 @@ export class StartJournals {
   }
 
   /**
-   * Passes a pending `maxmemory` edit to another server that leads, and has just sent `record`. `order` resolves with
-   * whether the leader has accepted the edit. If not, as when it dies or is of an earlier version, the next record
-   * causes a retry.
+   * On a standby, submits a pending `maxmemory` edit to the leader, which has just sent its settings in `record`.
+   * `order` sends the edit, and resolves with whether the leader accepted it. If the leader dies or is too old to
+   * accept, the edit is retried when the next record arrives.
    */
   async handOver(record: UsersRecord, order: (edit: MaxmemoryEdit) => Promise<boolean>): Promise<void> {
     this.#first ??= record.maxmemory ?? NO_MAXMEMORY;

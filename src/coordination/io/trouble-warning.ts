@@ -1,4 +1,4 @@
-/** Warns once when changes of the cluster have waited for missing servers or slaves for a while. */
+/** Logs one warning when missing servers or slaves have blocked metadata changes for a while. */
 import { now } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
 import { after, type Instant } from '../../common/time.ts';
@@ -16,7 +16,7 @@ export class TroubleWarning {
     this.#log = log;
   }
 
-  /** `trouble`: what changes wait for at present. */
+  /** `trouble` describes what currently blocks metadata changes, and is undefined if nothing does. */
   note(trouble: string | undefined): void {
     if (trouble === undefined) {
       this.#since = undefined;

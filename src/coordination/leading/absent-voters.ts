@@ -1,10 +1,10 @@
 /**
- * Decides which unreachable voters keep their vote. An absent coordination server keeps its vote as long as fewer
- * servers are connected than are configured (J15).
+ * Decides which unreachable voters (replicas of the metadata log, or journal) keep their vote. An absent coordination
+ * server keeps its vote as long as fewer servers are connected than are configured (J15).
  *
- * The journal identifies voters by store id, and does not say which of them are coordination servers. So this server
- * remembers that for each voter that disconnects. A voter that has not connected since this server started is assumed
- * to be a coordination server, unless all missing servers are already accounted for.
+ * The journal identifies voters by store id, and does not say whether a voter is a coordination server or a slave. So
+ * this class remembers the kind of each voter that disconnects. A voter that has not connected since this server
+ * started is assumed to be a coordination server, unless all missing servers are already accounted for.
  */
 import type { StoreId } from '../../common/ids.ts';
 import { votersOf, type List } from '../../common/journal/votes.ts';
@@ -12,7 +12,7 @@ import { type Caller, isServer } from './callers.ts';
 import type { Candidate } from './voter-choice.ts';
 
 export interface Presence {
-  /** The current lists of voters. */
+  /** The current list of voters, or the old and the new list during a membership change. */
   readonly lists: readonly List[];
   /** The connected servers and slaves that could be voters now, including this server. */
   readonly candidates: readonly Candidate[];
@@ -23,7 +23,9 @@ export interface Presence {
 }
 
 export class AbsentVoters {
-  /** Disconnected voters, as they last described themselves. Only those with a vote are kept, so there are few. */
+  /**
+   * The last known details of each disconnected voter. Entries of former voters are dropped, so the map stays small.
+   */
   readonly #left = new Map<StoreId, Caller>();
 
   /** Records that a server or slave has disconnected. */

@@ -12,7 +12,7 @@ export interface Caller {
   /** The name in messages for operators. */
   readonly name: string;
   readonly clusterId: string | undefined;
-  /** The identity and state of the caller's voter. Undefined for a slave without a disk, or of an earlier version. */
+  /** The id and state of the caller's journal replica. Undefined for a slave without a disk, or of an older version. */
   readonly voter: VoterClaim | undefined;
   /** The machine on which the caller runs. */
   readonly machine: string;

@@ -1,5 +1,6 @@
 /**
- * Lists the candidates for a vote in the metadata log: this server, the other coordination servers, and live slaves.
+ * Lists who is eligible to be a voter (a replica of the metadata log): this server, the other coordination servers, and
+ * live slaves.
  */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { votersOf, type List } from '../../common/journal/votes.ts';
@@ -7,18 +8,18 @@ import type { View } from '../../common/view.ts';
 import type { Called } from './callers.ts';
 import type { Candidate } from './voter-choice.ts';
 
-/** The coordination server's own machine. */
+/** The host name that stands for this server's own host. */
 export const HERE = '';
 
 interface Reign {
   readonly own: StoreId;
   readonly zone: string | undefined;
   readonly term: number;
-  /** The current lists of voters. */
+  /** The current list of voters, or the old and the new list during a membership change. */
   readonly lists: readonly List[];
   /**
-   * Slaves that share a process with one of several coordination servers. They get no vote, or the process would have
-   * two.
+   * Slaves that run in a coordination server's process. With several servers, such slaves get no vote, because their
+   * process would then vote twice.
    */
   readonly beside: ReadonlySet<SlaveId | undefined>;
 }
@@ -49,7 +50,7 @@ function candidateOf(
   const record = slaves.get(registration.slave);
   // The slave has left the cluster already, but still has its vote.
   if (record === undefined && votersOf(lists).has(voter.store)) return { ...candidate, isLeaving: true };
-  // A refused caller is no candidate, even if it uses the id of a listed slave.
+  // A slave whose registration was refused is not eligible, even if it uses the id of a known slave.
   if (record?.store !== registration.store || record.stage === 'dead') return undefined;
   return { ...candidate, isLeaving: record.stage === 'draining' || beside.has(record.id) };
 }

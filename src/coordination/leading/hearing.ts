@@ -1,23 +1,24 @@
 /**
  * The election timer: tracks whether this server hears from a leader, and when it may campaign (J9).
  *
- *     led ──(a silent window, or the link has ended)──► free ──(its turn among the servers)──► may stand
+ *     has a leader ──(timeout, or the link closes)──► no leader ──(a delay, by list position)──► may campaign
  *
  * A server that votes for a candidate also delays its own campaign, so as not to compete with that candidate. Votes
  * must be written to disk, which may be slow, so all timeouts back off while successive terms elect no leader.
  */
 import { after, FOREVER, type Instant, LONG_AGO, NEVER } from '../../common/time.ts';
 
-/** Each server waits this much longer than the one before it in the list. */
+/** Each server waits this much longer to campaign than its predecessor in the configured list of servers. */
 const TURN_MS = 150;
 
-/** The minimum wait: enough to read all that has arrived, even after this server was paused. */
+/** The minimum wait before a campaign, so that a server that was paused first reads its pending messages. */
 const LEAST_MS = 30;
 
 const CANDIDATE_MS = 500;
 
 /**
- * Derives a different random delay for each term. Otherwise two servers that have split the vote would do so for ever.
+ * A multiplier that gives each term a different pseudo-random delay, so that two servers do not split the vote for
+ * ever.
  */
 const SCATTER = 89;
 
@@ -37,13 +38,13 @@ interface Places {
 }
 
 export class Hearing {
-  /** When a leader last came or went. */
+  /** When this server last gained or lost a leader. */
   changedAt = LONG_AGO;
   #heard: { readonly server: string; readonly until: Instant; readonly isLeader: boolean } | undefined;
   #freeSince: Instant;
   /**
-   * The leader or candidate with which contact was last lost. If it is first in the list, its turn to campaign is
-   * skipped.
+   * The leader or candidate that this server last lost contact with. If that server is first in the list, this server
+   * does not wait for it to campaign.
    */
   #gone: string | undefined;
   #term: number | undefined;
@@ -115,7 +116,7 @@ export class Hearing {
     return this.#heard === undefined ? NEVER : after(this.#heard.until, this.#slackMs() + this.backoffMs);
   }
 
-  /** The leader that we hear, if any. */
+  /** The current leader, if its messages are still arriving. */
   leader(now: Instant): string | undefined {
     const server = this.whom(now);
     return this.#heard?.isLeader === true ? server : undefined;

@@ -1,5 +1,6 @@
 /**
- * The status of the metadata quorum: its voters, the voters whose loss would break it, and why it is missing, if it is.
+ * The status of the metadata log's quorum: who the voters are, which voters are critical for a majority, and the reason
+ * if there is no quorum.
  */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { areMajority, votersOf, type List } from '../../common/journal/votes.ts';
@@ -47,7 +48,7 @@ interface Company {
   readonly servers: { readonly all: number; readonly here: number };
 }
 
-/** What a cluster without a leader waits for. Undefined if nothing prevents an election. */
+/** A message that says why no leader can be elected. Undefined if nothing prevents an election. */
 export function troubleOf({ lists, isHere, members, servers }: Company): string | undefined {
   if (lists.length === 0 && members.length > 0)
     return `our directory has no metadata log, and none of ${members.join(', ')} has that of their cluster: start its other slaves`;

@@ -1,5 +1,5 @@
 /**
- * A node in the leader election: connects `leading.ts` with the voters of the metadata log (journal).
+ * A node in the leader election: connects `leading.ts` with the voters, the replicas of the metadata log (journal).
  *
  *     slaves register, ─► their voters ─► a majority is here, ─► the newest journal ─► `leads`
  *     servers connect      │                and hears no leader
@@ -34,7 +34,7 @@ import { Resigning } from './resigning.ts';
 import { type Company, isAlone } from './company.ts';
 
 /**
- * The wait before a new cluster is founded. A running slave finds a server within this time
+ * The wait before a new cluster is founded. Any running slave of an existing cluster connects within this time
  * (`slave/io/control-link.ts`).
  */
 const FOUNDING_MS = 1_000;
@@ -66,13 +66,13 @@ const UNHEARD_TIMEOUTS = 2;
 /** The interval of the periodic check of the election and the set of voters. */
 const LOOK_EVERY_MS = 400;
 
-/** The shorter interval while voters come, go or are silent, since the journal then survives fewer failures. */
+/** The check interval while voters are changing or silent. It is shorter, since fewer failures are then tolerated. */
 const LOOK_SOON_MS = 200;
 
 /**
- * While there is no leader, slaves try one server after another, and an election needs the voters among them to gather
- * at the same server. So slaves wait longest at the server with the lowest store id. Other servers shorten the wait: by
- * `SHORTER_MS` if they have no journal, and otherwise by a fraction of `SPREAD_MS` that differs for each slave.
+ * Without a leader, slaves try one server after another, but an election needs the voting slaves to be connected to the
+ * same server. So the server with the lowest store id keeps slaves waiting longest. Other servers send slaves on
+ * sooner: by `SHORTER_MS` if the server has no journal, and otherwise by up to `SPREAD_MS`, varying per slave.
  */
 const SHORTER_MS = 3_000;
 const SPREAD_MS = 2_000;
@@ -107,17 +107,17 @@ export interface LeadershipOptions {
   /** The slave that runs in the same process, if there is one. */
   readonly beside?: SlaveId | undefined;
   readonly zone?: string | undefined;
-  /** Where others find this server. */
+  /** The address at which other servers reach this server. */
   readonly address: string;
   /** A random number below 1, which separates servers that would otherwise campaign at the same time. */
   readonly chance: number;
-  /** How much longer than usual answers may take, because this machine is starved (U9). */
+  /** The extra time added to timeouts while this host is starved of CPU (U9). */
   readonly slackMs?: () => number;
   /** Whether an admin command is waiting, which justifies founding a cluster before any slave has registered. */
   readonly isWanted: () => boolean;
   readonly ask: (link: LinkId, question: Question) => void;
   readonly callbacks: Omit<LeadingCallbacks, 'isLed' | 'slackMs'> & {
-    /** Tells all other servers whether this one hears a leader, or leads. */
+    /** Tells all other servers whether this server is the leader or is in contact with the leader. */
     hears(isLed: boolean): void;
   };
 }
@@ -129,7 +129,7 @@ export class Leadership {
   readonly #absent = new AbsentVoters();
   readonly #hearing: Hearing;
   readonly #resigning: Resigning;
-  /** Whether this server hears a leader, as the other servers were last told. */
+  /** The last value broadcast through `callbacks.hears`: whether this server has a leader. */
   #isLed = false;
   /** This leader's term, and when it sent the last leadership check that a majority has answered. */
   #heard: { readonly term: number; readonly at: Instant };
@@ -165,7 +165,7 @@ export class Leadership {
     return this.#callers;
   }
 
-  /** When a leader last came or went. Failovers need a leader, so request timeouts restart at this time (U8). */
+  /** When this server last gained or lost a leader. Failovers need a leader, so request timeouts restart then (U8). */
   get changedAt(): Instant {
     return this.#hearing.changedAt;
   }
@@ -188,7 +188,7 @@ export class Leadership {
     return due > 0 ? Math.min(LOOK_EVERY_MS, due) : LOOK_EVERY_MS;
   }
 
-  /** Campaigns if this server may, or goes on with a change of voters. */
+  /** Starts a campaign if one is due. On the leader, advances any change of voters instead. */
   #go(now: Instant): void {
     const mayStand = (): boolean => now >= this.#standsAt(now) && !this.#defers(now);
     if (this.#isLooking && (this.#leading.isLeading || mayStand())) this.#leading.tick(now);
@@ -207,7 +207,7 @@ export class Leadership {
     return after(turn, this.#resigning.delayMs(this.#otherBesides, now));
   }
 
-  /** Whether this server leads on a sick machine, and will resign at its next `look` (U6). */
+  /** Whether this server is the leader on an unhealthy host, and will resign at the next periodic check (U6). */
   mustResign(now: Instant): boolean {
     const others = new Set(this.#callers.servers.map(([, { voter }]) => voter?.store));
     const isDispensable = 2 * others.size > this.#options.company().servers;
@@ -446,7 +446,8 @@ export class Leadership {
   }
 
   /**
-   * The links of slaves that should try another server, as when another server leads, or they have waited since `then`.
+   * The links of slaves that should try another server, for example because another server leads, or because they have
+   * been waiting since the time `then` or longer.
    */
   waitingInVain(then: Instant, now: Instant): readonly LinkId[] {
     if (this.#leading.isLeading) return [];

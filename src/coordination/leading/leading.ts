@@ -1,5 +1,5 @@
 /**
- * Leader election: how a coordination server becomes the leader, and then manages the voters of the metadata log.
+ * Leader election, and management of the voters: the servers and slaves that replicate the metadata log (journal).
  *
  *     looking ──(a majority of the voters is here)──► asking ──(it supports us)──► fetching ──► leading
  *        │                                               └─(too late)─► looking      the newest journal
@@ -40,9 +40,9 @@ export interface LeadingCallbacks {
   leads(source: Source): void;
   /** Called when this server stops leading, as when another server leads or campaigns in a later term. */
   deposed(): void;
-  /** Whether this voter hears another leader, and so would not support us (J9). */
+  /** Whether this voter is in contact with another leader, and so would not vote for this server (J9). */
   isLed?(voter: StoreId): boolean;
-  /** How much longer than usual answers may take (U9). */
+  /** The extra time added to the election timeout, for example under CPU starvation (U9). */
   readonly slackMs?: (() => number) | undefined;
 }
 
@@ -65,7 +65,7 @@ interface Candidacy {
   from: StoreId | undefined;
 }
 
-/** A candidacy that cannot succeed any more, as after a split vote, ends at once (J9). */
+/** Records a refused vote, and ends the candidacy at once if it can no longer win, as after a split vote (J9). */
 function noteRefusal(candidacy: Candidacy, voter: StoreId, now: Instant): void {
   candidacy.possible.delete(voter);
   const isLost = !candidacy.isRescue && newestOf(candidacy.possible) === undefined;
@@ -82,7 +82,7 @@ export class Leading {
   #source: Source = 'own';
   #candidacy: Candidacy | undefined;
   #writer: Writer | undefined;
-  /** The lists of voters that our first change sets, if they differ from the previous ones. */
+  /** The voter lists to write with this leader's first commit. Set only for a new cluster or a forced quorum. */
   #firstLists: readonly List[] | undefined;
   readonly #voterChange: VoterChange;
 
@@ -117,12 +117,12 @@ export class Leading {
     return this.isSettled && this.#voterChange.isDone;
   }
 
-  /** The current lists of voters. */
+  /** The current list of voters, or the old and the new list during a membership change. */
   get lists(): readonly List[] {
     return this.#writer?.lists ?? newestWhere(this.#marks(), ({ lists }) => lists.length > 0)?.lists ?? [];
   }
 
-  /** The number of the last leadership check (J8). */
+  /** The sequence number of the last leadership check, in which voters are asked to confirm this leader's term (J8). */
   get asked(): number {
     return this.#writer?.asked ?? 0;
   }
@@ -181,7 +181,8 @@ export class Leading {
       from: undefined,
     };
     this.#candidacy = candidacy;
-    // Vote on our own disk first, so that no other voter ever knows of a term of ours that we have forgotten.
+    // Make our own vote durable first, so that this server cannot forget, in a crash, a term that other voters have
+    // seen.
     const question = { kind: 'support', term, leader: this.#leader } as const;
     this.#own.hear(question, (answer) => {
       if (this.#candidacy !== candidacy) return;
@@ -209,7 +210,7 @@ export class Leading {
     else if (answer.kind === 'journal') this.#onFetched(voter, answer);
   }
 
-  /** Call this only while this server leads. */
+  /** Appends changes to the journal, and calls `then` once they are durable. Only the leader may call this. */
   commit(changes: readonly Change[], then: () => void): void {
     const lists = this.#firstLists;
     this.#firstLists = undefined;

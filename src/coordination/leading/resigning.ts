@@ -8,7 +8,7 @@ import { severityOf, type Sickness } from '../../common/message/health.ts';
 import { after, type Instant, LONG_AGO } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 
-/** The minimum time between two resignations. If no other server can lead, each one only causes a needless election. */
+/** The minimum time between two resignations, which cause only needless elections if no other server can lead. */
 const AGAIN_MS = 10_000;
 
 /**
@@ -58,14 +58,14 @@ export class Resigning {
   }
 
   /**
-   * Whether this server has just resigned, and takes no part in the election. It has the newest metadata log, which the
-   * winner would have to fetch over a bad network. Slaves must not wait here either.
+   * Whether this server has just resigned, and so neither votes nor keeps slaves waiting. If it voted, the winner would
+   * have to fetch this server's newer metadata log over a bad network.
    */
   isAbstaining(now: Instant): boolean {
     return now < after(this.#resignedAt, ABSTAINING_MS);
   }
 
-  /** How much later than its turn this server campaigns. */
+  /** The extra delay before this server campaigns, so that a healthier server can win first. */
   delayMs(others: readonly (SlaveId | undefined)[], now: Instant): number {
     // After resigning, this server may have an outdated view, and the others have yet to connect again.
     const hasResigned = now < after(this.#resignedAt, AGAIN_MS);

@@ -1,5 +1,5 @@
 /**
- * Membership change of the metadata log: one voter at a time, by joint consensus (J6).
+ * Membership change of the metadata log (journal): one voter at a time, by joint consensus (J6). To replace b with c:
  *
  *     [P a b] ─► [P a c] [P a b] ─► [P a c] ─► b is released
  *                 both majorities
@@ -11,7 +11,8 @@ import { nextList, type Candidate, wantedVoters } from './voter-choice.ts';
 import type { Writer } from './writer.ts';
 
 /**
- * A voter that is silent for this many failure timeouts is replaced, or else removed, unless its vote is kept (J15).
+ * A voter that is silent for this many failure timeouts is replaced, or removed if there is no replacement. An absent
+ * coordination server may keep its vote, though (J15).
  */
 const SILENT_TIMEOUTS = 2;
 

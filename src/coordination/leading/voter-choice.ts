@@ -37,13 +37,13 @@ export interface Candidate {
 
 export type Voter = Pick<Candidate, 'voter' | 'zone'>;
 
-/** With fewer zones, one of them has a majority however the votes are given. */
+/** The minimum number of zones for spreading votes. With fewer, some zone always has a majority. */
 const ZONES_MIN = 3;
 
 /** A third voter in one zone would give that zone a majority of five votes. */
 const ZONE_VOTERS_MAX = 2;
 
-/** With at least this many machines, no two voters share one. */
+/** With at least this many machines, each machine has at most one voter. */
 const MACHINES_MIN = 3;
 
 interface VoterChoice {
@@ -96,7 +96,7 @@ interface Choice {
   /** The voters chosen so far. */
   readonly voters: readonly Voter[];
   readonly now: ReadonlySet<StoreId>;
-  /** The votes that are left are just enough to reach a third zone. */
+  /** Whether each remaining voter must come from a new zone in order to cover three zones. */
   readonly needsZone: boolean;
 }
 
@@ -127,7 +127,7 @@ const isSpread = (candidates: readonly Candidate[]): boolean =>
 const rankOf = ({ isServer, isAway }: Candidate): number => (isServer ? (isAway === true ? 1 : 2) : 0);
 
 interface Servers {
-  /** The coordination server's store id, unless several servers are to vote. */
+  /** The store id of the only coordination server, which gets extra votes. Undefined if several servers vote. */
   readonly only: StoreId | undefined;
   /** The absent servers that keep their vote. */
   readonly away: readonly StoreId[];
@@ -135,7 +135,7 @@ interface Servers {
   readonly zones?: ReadonlyMap<StoreId, string>;
 }
 
-/** The next list on the way to the wanted voters; undefined if no change is needed. */
+/** The next voter list, which is one change closer to `wanted`. Undefined if no change is needed. */
 export function nextList(list: List, wanted: readonly StoreId[], servers: Servers): List | undefined {
   const { only } = servers;
   const now = [...new Set(list)];
@@ -163,9 +163,9 @@ function withVotes(directories: readonly StoreId[], own: StoreId): List {
 }
 
 /**
- * Makes the number of votes odd by giving one voter a second vote, since 2n votes tolerate no more failures than 2n -
- * 1. That voter must be reachable, and in a zone with the fewest voters (Z3). In a tie, the second vote stays where it
- * was.
+ * Makes the number of votes odd by giving one voter a second vote, since an even number tolerates no more failures than
+ * the odd number below it. That voter must be reachable, and in a zone with the fewest voters (Z3). In a tie, the
+ * current holder keeps the second vote.
  */
 function withOddVotes(directories: readonly StoreId[], before: List, { away, zones }: Servers): List {
   if (directories.length % 2 === 1) return directories;

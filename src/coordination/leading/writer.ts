@@ -6,8 +6,8 @@
  *                         ├─► voter a ─┼─► majority: done, in order
  *                         └─► voter b ─┘
  *
- * A voter that is not at a change's base position is sent the whole journal (J2). The journal comes from our own disk,
- * so that disk must have a change of this term first.
+ * A voter whose log does not end just before a change is sent a snapshot of the whole journal (J2). The snapshot is
+ * read from our own disk, and is sent only once that disk has a change from the current term.
  *
  * Invariant: a commit's `then` is called once the commit is durable, in commit order, and never after this server has
  * been deposed.
@@ -32,7 +32,7 @@ interface Contact {
   readonly ask: Ask;
   /** The state that the voter last reported. */
   mark: VoterState;
-  /** How many parts of the journal the voter has not acknowledged yet. */
+  /** The number of appends that the voter has not acknowledged yet. */
   unanswered: number;
   /** Whether the voter is sent each new change, because it was sent all earlier ones. */
   isFed: boolean;
@@ -56,14 +56,14 @@ export interface Reign {
   /** A unique id for this run of the server. */
   readonly leader: string;
   readonly own: Voter;
-  /** Called when a voter supports a later term: somebody else leads, or wants to. */
+  /** Called when a voter reports a higher term, which means that another server leads or is campaigning. */
   readonly deposed: () => void;
 }
 
 export class Writer {
   readonly #reign: Reign;
   readonly #contacts = new Map<StoreId, Contact>();
-  /** The changes that are not durable yet, or not on our own disk. */
+  /** The changes that are not yet stored on both a quorum and our own disk. */
   #entries: Entry[] = [];
   #told = 0;
   #number = 0;
@@ -117,7 +117,7 @@ export class Writer {
     }
   }
 
-  /** Calls back when a majority has said, after this call, that it supports nobody else (J8). */
+  /** Runs a leadership check: calls `then` once a majority has confirmed, after this call, that we still lead (J8). */
   surely(then: () => void): void {
     this.#asked += 1;
     this.#words.push({ number: this.#asked, then });
@@ -178,7 +178,7 @@ export class Writer {
 
   #onKept(contact: Contact, isOwn: boolean): void {
     if (contact.mark.term > this.#reign.term) return this.#depose();
-    // The voter has answered everything but is at another position, so what it was sent did not fit its log.
+    // The voter has answered every append but is not at our position, so the appends did not match its log.
     if (contact.unanswered <= 0 && !holds(contact, this.#at)) {
       contact.isFed = false;
       this.#catchUp(contact);

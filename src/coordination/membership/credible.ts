@@ -2,7 +2,7 @@
  * Rejects messages from slaves that cannot be true. Otherwise one message could stop the coordination server for good.
  *
  *     a partition that the cluster does not have           its link is closed
- *     a later epoch, from a store that is not known here   refused: only others can know that the journal is old (N4)
+ *     a later epoch, from a store that is not known here   refused: only known stores can prove our log outdated (N4)
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { FromSlave, Registration } from '../../common/message/control.ts';
@@ -70,12 +70,13 @@ export function isPossible(state: State, link: LinkId, message: FromSlave): bool
 }
 
 /**
- * Whether a slave is believed when it shows the journal to be outdated: the journal names its store, or has assigned no
- * partition yet. Any other outdated journal is harmless: its partitions belong to absent slaves, and stay unavailable.
+ * Whether to trust a slave that reports a newer epoch than the metadata log (journal) has, which stops this server. The
+ * slave is trusted if the journal knows its store, or has assigned no partition yet. Ignoring other slaves is safe: if
+ * the journal really is outdated, its partitions are assigned to absent slaves, and stay unavailable.
  */
 export function canJudgeJournal(state: State, { slave, store }: Registration): boolean {
   const { slaves, configurations } = state.view;
-  const member = { slave, store } as Member; // The codec has checked its form.
+  const member = { slave, store } as Member; // The store id was validated by the codec.
   return (
     configurations.every(({ epoch }) => epoch === 0) ||
     slaves.get(slave)?.store === store ||

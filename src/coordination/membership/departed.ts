@@ -1,13 +1,13 @@
 /**
- * Removes dead slaves from the list of slaves, so that it never becomes too long for a view.
+ * Removes dead slaves from the cluster's list of slaves, to keep the list bounded. When each kind is removed:
  *
  *     never held anything      a minute after its death
- *     holds nothing any more   a day after it; if the list is nearly full, at once, the longest dead first
+ *     holds nothing any more   a day after its death, or at once if the list is nearly full (oldest first)
  *     could bring data back    never: only an operator can forget it
- *     has another history      likewise, since its directory may have the only copy of writes (N6)
+ *     has a diverged history   never, since its directory may have the only copy of writes (N6)
  *
- * Containers with random names may come and go by the thousand, and slaves cannot read a view of more than
- * `MEMBERS_MAX` slaves. Only slaves that an operator may forget are removed.
+ * Containers with random names may come and go by the thousand, but slaves cannot decode a list of more than
+ * `MEMBERS_MAX` slaves. A slave is removed only if `piazza-client forget` would be allowed to remove it.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import { after, type Instant } from '../../common/time.ts';

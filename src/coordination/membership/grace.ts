@@ -1,8 +1,8 @@
 /**
  * Grace periods: delays after a slave dies or returns, so that little data moves when it merely restarts.
  *
- *     died ────── rejoin grace ──────► its place is given to others        (default 0: at once, for safety)
- *     returned ── hand-back grace ───► what it owned is handed back to it  (its replicas are made at once)
+ *     died ────── rejoin grace ──────► its replicas move to other slaves   (default 0: at once, for safety)
+ *     returned ── hand-back grace ───► it owns its old partitions again    (it becomes a follower at once)
  *
  * For a slave that keeps dying, the hand-back grace doubles with each death in ten minutes, up to five times. Graces
  * only change the placement. Safety does not depend on them.
@@ -98,10 +98,7 @@ export function nextEnd({ policy, deaths, returned }: Grace, now: Instant): Inst
   return end;
 }
 
-/**
- * Adjusts the placement so that the present owner stays while the slave that should replace it is in its hand-back
- * grace.
- */
+/** Adjusts the placement so that a partition keeps its current owner until the planned owner's hand-back grace ends. */
 export function bent(
   { returned }: Grace,
   target: Placement,
@@ -112,7 +109,7 @@ export function bent(
   return target.map((wanted, index) => {
     const [owner] = wanted;
     const until = owner === undefined ? undefined : returned.get(owner);
-    const present = configurations[index as Partition]?.members[0]?.slave; // An index of the placement.
+    const present = configurations[index as Partition]?.members[0]?.slave; // Indexed by partition.
     if (until === undefined || now >= until || present === undefined || !wanted.includes(present))
       return wanted;
     return [present, ...wanted.filter((slave) => slave !== present)];

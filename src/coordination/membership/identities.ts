@@ -17,7 +17,7 @@ export interface Refusal {
   /** The slave's data directory has a diverged history, and must be preserved. */
   readonly hasOtherHistory?: true;
   readonly cause?: EventCause;
-  /** The reason without its advice. */
+  /** A short form of `why`, without the advice on what to do. */
   readonly brief?: string;
 }
 
@@ -38,8 +38,8 @@ export function refusalOfIdentity(
 function refusalOfBoot(known: SlaveRecord, { boot, registeredForMs = 0 }: Registration): Refusal | undefined {
   const isReconnection = boot.count === known.boot.count && boot.nonce === known.boot.nonce;
   if (isReconnection || boot.count > known.boot.count) return undefined;
-  // A process that was registered before has been overtaken while it ran, so its directory was not restored from a
-  // copy.
+  // If this process has been registered before, a later start of its store appeared while it was running. So the cause
+  // is a clone or a resumed snapshot, not a restored directory.
   const what =
     registeredForMs > 0
       ? `a later start of its store has registered from ${known.host}:${known.port}, so either that runs on a copy of its directory, or this machine was resumed from a snapshot. Stop one of the two for good. To go on with this one`
@@ -83,7 +83,7 @@ function refusalOfStranger(
 ): Refusal | undefined {
   if (!isAlive(state, slave)) return undefined;
   const isConnected = state.sessions.get(slave)?.link !== undefined;
-  // A new store at the same address has replaced the known slave, whose link only looks open.
+  // If the new store has the known slave's address, the known slave is gone, even though its link still looks open.
   if (isConnected && (host !== known.host || port !== known.port))
     return {
       why: `the id ${slave} is in use by the slave at ${known.host}:${known.port}: choose another with --id`,
@@ -96,9 +96,9 @@ function refusalOfStranger(
 }
 
 /**
- * In a `piazza-server`, refuses an id that appears at another machine's address. It may come from copied files, even
- * with a new store, and would lock out the original. Two machines that have swapped addresses pass, once both have
- * appeared elsewhere.
+ * In a `piazza-server` cluster, refuses a known slave id that registers from another slave's address. The id may come
+ * from copied files, and would lock out the original slave. Two slaves that have swapped addresses are accepted once
+ * both have tried to register from their new address.
  */
 function refusalOfCopy(state: State, known: SlaveRecord, { host, port }: Registration): Refusal | undefined {
   const { movers } = state.newcomers;

@@ -4,8 +4,8 @@
  *
  *     in force ── force-quorum ──► due ── every partition has enough live members ──► in force
  *
- * A minimum that is "due" is not enforced yet, so writes go on without it. It also starts as due when a cluster grows
- * from one machine or is upgraded.
+ * "Due" means that the minimum is wanted but not enforced yet, so writes continue with fewer members. The minimum also
+ * starts as due when a cluster grows from one machine or is upgraded.
  */
 import type { ClusterSettings, Member } from '../../common/view.ts';
 import { headChangeOf } from '../reconfiguration/results.ts';

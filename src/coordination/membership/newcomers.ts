@@ -1,13 +1,13 @@
 /**
- * Newcomers: a newly started slave is given nothing before it can be reached and a heartbeat has arrived (I7).
+ * A newly started slave gets no partitions until its ports have been reached and a heartbeat has arrived (I7).
  *
  *     registers ─► its ports are dialled ─► journaled, welcome ─► a heartbeat comes ─► may be given partitions
- *                        │ in vain                                    │ none in a whole window
+ *                        │ unreachable                                │ none in a whole window
  *                        └──► refused for a while ◄── registers again ◄───┘ declared dead
  *
- * Otherwise a slave that tells others to dial 127.0.0.1 is made an owner, and every command for its keys fails. A slave
- * that merely reconnects was reached before, so it is not dialled again. A slave that brings data known to the cluster
- * need not be heard first: it may hold the last replica of a partition.
+ * Otherwise a slave that advertises 127.0.0.1 could become an owner, and every command for its keys would fail. A slave
+ * that merely reconnects is not dialled again. A slave that has known data is used even before its first heartbeat,
+ * since it may hold the last replica of a partition.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import type { Registration } from '../../common/message/control.ts';
@@ -35,7 +35,7 @@ export interface Newcomers {
   readonly unheard: Map<SlaveId, Unheard>;
   /** Why each slave was last refused. The reason is reported once, however often the slave tries. */
   readonly told: Map<SlaveId, string>;
-  /** Known slaves that have tried to register at the address of another. */
+  /** Known slaves that have tried to register from another slave's address. */
   readonly movers: Set<SlaveId>;
 }
 
@@ -84,8 +84,8 @@ export const isOnTrial = ({ unheard }: Newcomers, slave: SlaveId): boolean =>
   unheard.get(slave)?.isStranger === true;
 
 /**
- * How long a slave whose heartbeats never arrived is refused. It may then register again, since the welcome that starts
- * its heartbeats may just have been lost.
+ * How long a slave is refused after none of its heartbeats arrived. It may then try again, because it may simply have
+ * missed the registration reply, which starts its heartbeats.
  */
 const TURNED_AWAY_MS = 10_000;
 

@@ -123,7 +123,7 @@ function carryOut(
   }
 }
 
-/** A slave asks to leave, and is told if it must stay. */
+/** Handles a slave's own request to be drained, and notifies the slave if the request is refused. */
 export function transferLeadership(state: State, slave: SlaveId): void {
   const why = drain(state, slave);
   if (why !== undefined) sendTo(state, slave, { kind: 'drain-refused', why: ringText(why) });
@@ -223,8 +223,8 @@ function giveUp(state: State, record: SlaveRecord): Phrase | undefined {
 }
 
 /**
- * On each tick, removes the slaves that an operator has given up, once they hold no partition. A slave that has
- * returned meanwhile has a new record, and stays.
+ * On each tick, completes pending `forget` commands for slaves that no longer hold a partition. A slave that has
+ * returned in the meantime is kept.
  */
 export function forgetGivenUp(state: State): void {
   for (const { id, isGivenUp = false } of state.view.slaves.values())

@@ -15,17 +15,17 @@ export type Order =
   | { readonly kind: 'drain'; readonly slave: SlaveId }
   /** Removes a dead slave that will not return. */
   | { readonly kind: 'forget'; readonly slave: SlaveId }
-  /** Makes the slave start or stop voting against all writes. */
+  /** Makes the slave start or stop voting against all writes, with two-phase replication. */
   | { readonly kind: 'veto'; readonly slave: SlaveId; readonly isOn: boolean }
   /** Lost partitions start again, empty. */
   | { readonly kind: 'forfeit'; readonly partitions: readonly Partition[] }
   /** Finishes an upgrade, after which no downgrade is possible. */
   | { readonly kind: 'upgrade' }
-  /** The only partition gets another owner. */
+  /** Moves a single-partition cluster to another owner (`SENTINEL FAILOVER`). */
   | { readonly kind: 'transfer' }
   /** A complete backup has just finished. */
   | { readonly kind: 'backup-done' }
-  /** An archiver reports its progress. Without a report, the archive is to be forgotten. */
+  /** Records an archiver's progress. An undefined `report` clears the archive's status. */
   | { readonly kind: 'archived'; readonly report: ArchiveReport | undefined }
   | SharedOrder;
 
@@ -35,7 +35,7 @@ export interface Shared {
   readonly libraries: Libraries;
   readonly dump: DumpLoad | undefined;
   readonly maxmemory: Maxmemory | undefined;
-  /** What the servers' options last asked for. Only a leader needs it. */
+  /** The last `maxmemory` given in a server's options. Only the leader uses this. */
   readonly maxmemoryOptions?: AskedMaxmemory | undefined;
   readonly move: Move | undefined;
 }
@@ -75,7 +75,7 @@ export interface UsersOrder {
   readonly kind: SharedOrder['kind'];
   readonly version: number;
   readonly unheard: Set<SlaveId>;
-  /** Whether members that were declared dead must confirm it, too. */
+  /** Whether replicas that were declared dead must confirm the change, too. */
   readonly needsDeadMembers: boolean;
   readonly until: Instant;
 }

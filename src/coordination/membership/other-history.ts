@@ -1,6 +1,9 @@
 /**
- * Detects slaves with writes that the cluster lacks, because other machines were rolled back to snapshots
- * (`reconfiguration/removals.ts`). A *claim* is what a registering slave reports about one of its partitions.
+ * Detects diverged histories: slaves with writes that the cluster lacks, because the other machines were rolled back to
+ * snapshots (`reconfiguration/removals.ts`).
+ *
+ * A *claim* is what a registering slave reports about one of its partitions, including the configuration (epoch and
+ * members). Claims are compared with the metadata log (journal). A *fence* starts a partition's new epoch.
  */
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import type { HeldPartition, Registration } from '../../common/message/control.ts';
@@ -37,7 +40,7 @@ const contradicting = (
   claims.filter((claim) => {
     const { partition, configuration } = claim;
     const removals = state.removals.get(partition);
-    // A later forfeit has given up whatever this store had of the partition.
+    // An operator has since reset the partition with `forfeit`, so this store's older data no longer matters.
     if (configuration.epoch < (configurationAt(state, partition).since ?? 0)) return false;
     if (contradictsOpenings(claim, removals)) return true;
     return !traitsOf(state).isSelfGoverned && contradictsFences(state, store, claim);
@@ -55,8 +58,8 @@ function contradictsFences(state: State, store: StoreId, claim: HeldPartition): 
 }
 
 /**
- * Whether the claim names an owner process that, in our history, has since restarted and become the owner again. No
- * later fence in our history can have chosen the old process.
+ * Whether the claim's owner is a process that, according to the journal, has since been succeeded as owner by a restart
+ * of the same slave. If so, no later fence in our history can have made the old process the owner.
  */
 function hasEndedOwner(state: State, { partition, configuration }: HeldPartition): boolean {
   const { members, ownerNonce } = configuration;
@@ -69,8 +72,8 @@ function hasEndedOwner(state: State, { partition, configuration }: HeldPartition
 }
 
 /**
- * Whether a forced quorum lies between the claim and the journal. It may have lost the result of a fence, so the claim
- * may be ahead of the journal and still belong to this history.
+ * Whether a `force-quorum` happened between the claim's epoch and the journal's. The journal may then have lost a
+ * fence's result, so a claim can be newer than the journal without having diverged.
  */
 const isAcrossForce = ({ lastNumber }: State, { configuration }: HeldPartition): boolean =>
   forcedAtOf(configuration.epoch) !== forcedAtOf(lastNumber);
@@ -87,8 +90,8 @@ const leftUnknown = (state: State, former: readonly HeldPartition[]): readonly H
       );
 
 /**
- * Makes the planner restart fences whose epoch a returning member has already seen in its own history. The member could
- * still contribute its writes, but would not answer a fence with that epoch.
+ * Restarts, under a new epoch, each fence whose epoch a returning member has already used. The member would ignore the
+ * old fence, and so could not contribute its writes.
  */
 export function renumberFences(state: State, { adopted, store }: Registration): void {
   for (const { partition, configuration } of adopted) {
@@ -100,7 +103,7 @@ export function renumberFences(state: State, { adopted, store }: Registration): 
   }
 }
 
-/** Forgets a learner's claim. The learner discards its old data, so the claim must not be held against it later. */
+/** Drops a slave's claim when the slave starts to resync the partition, since it then discards the claimed data. */
 export function dropClaim(state: State, slave: SlaveId, partition: Partition): void {
   const session = state.sessions.get(slave);
   if (session !== undefined) session.claims = session.claims.filter((claim) => claim.partition !== partition);
@@ -113,8 +116,8 @@ const isAhead = (state: State, { partition, configuration }: HeldPartition): boo
   traitsOf(state).isSelfGoverned && configuration.epoch > (state.concluding.get(partition)?.epoch ?? 0);
 
 /**
- * Expels registered slaves whose claims contradict the result of a fence or an election. They are told before they hear
- * the result. All judged claims are dropped, since the other slaves take part in this history from now on.
+ * Expels registered slaves whose claims contradict the result of a fence or an election, before that result is
+ * announced. The checked claims are then dropped, since the remaining slaves share the cluster's history from now on.
  */
 export function expelOtherHistories(state: State, partitions: ReadonlySet<Partition>): void {
   for (const session of [...state.sessions.values()]) {
@@ -139,7 +142,7 @@ export function verdictOnHistory(
 ): 'other' | 'unproven' | undefined {
   if (clusterId !== state.view.clusterId) return undefined;
   const left = leftUnknown(state, former);
-  // The codec has checked the store's form.
+  // The cast is safe: the codec has validated the store id.
   const claims = [
     ...contradicting(state, store as StoreId, [...adopted, ...former]),
     ...left.filter((claim) => !isAcrossForce(state, claim)),
@@ -152,7 +155,7 @@ export function verdictOnHistory(
     : 'unproven';
 }
 
-/** Marks the slave's record in the journal, since the slave never registers again, and events are not kept for ever. */
+/** Durably flags the slave as diverged. An event would not do: events expire, and the slave never registers again. */
 export function markOtherHistory(state: State, slave: SlaveId): void {
   const record = state.view.slaves.get(slave);
   if (record === undefined || record.hasOtherHistory === true) return;

@@ -1,16 +1,17 @@
 /**
- * Registration: which slaves may join the cluster, and as what (protocol I1 to I4).
+ * Decides whether a registering slave may join (protocol I1 to I4). A store is a slave's data directory, which has a
+ * unique id, and a start is one run of the slave's process.
  *
  *     another cluster's store        refused
  *     a store whose disk failed      refused
  *     a store opened with --salvage  refused unless it is the last live member of its partitions, failed or not
- *     an id in use by another store  refused while that one lives
+ *     an id in use by another store  refused while that store's slave is alive
  *     same store, same start         a reconnection
  *     same store, later start        a restart: an owner needs a new epoch, a follower goes on
  *     same store, earlier start      an old copy of the directory was put back: refused
- *     same store, while it is heard  a copy of a directory that is in use: refused
- *     a second history               refused, and its directory is kept (`other-history.ts`)
- *     another store, id free         a stranger without data
+ *     same store, already running    a copy of a directory that is in use: refused
+ *     a diverged history             refused, and its directory is kept (`other-history.ts`)
+ *     another store, id free         a new slave without data
  *     a program two versions away    refused until the others are upgraded
  *
  * A slave that is not known to be reachable at its address is dialled first (`newcomers.ts`).
@@ -65,7 +66,7 @@ const GATHERING_TIMEOUTS_MAX = 5;
 
 export function onRegister(state: State, link: LinkId, message: Registration): void {
   const isAhead = message.clusterId === state.view.clusterId && message.epoch > state.lastNumber;
-  // The epochs of another history say nothing about this journal.
+  // Check for a diverged history first, since its higher epochs do not prove that our metadata log is outdated.
   const ofHistory = refusalOfLostEpoch(state, message) ?? refusalOfHistory(state, message, isAhead);
   if (ofHistory !== undefined) return refuse(state, link, message, ofHistory);
   if (isAhead && !canJudgeJournal(state, message))
@@ -91,8 +92,8 @@ function accept(state: State, link: LinkId, message: Registration): void {
 }
 
 /**
- * Whether the slave comes from a quorum that was forced without us, and shows no sign of having served. That is no
- * reason to stop a cluster that does serve.
+ * Whether the slave belongs to a separate quorum created by `force-quorum`, which has changed none of its partitions.
+ * Such a slave's higher epoch is no reason to stop our cluster, which is serving clients.
  */
 const isOfIdleForcedQuorum = (state: State, { epoch, adopted }: Registration): boolean =>
   !traitsOf(state).isSelfGoverned &&
@@ -150,9 +151,9 @@ const tooFarAhead = ({ lastNumber }: State, { epoch }: Registration): Refusal =>
 });
 
 /**
- * Whether a slave's higher epoch proves this journal outdated (N4). With `raft`, members are often ahead of the
- * journal, so it does only if the journal has never assigned one of the slave's partitions, or any partition. The
- * slave's epoch must not be adopted in that case, or any slave could exhaust the epoch numbers.
+ * Whether a slave's higher epoch proves our journal outdated (N4). Without `raft`, it always does. With `raft`,
+ * replicas are often ahead, so the journal is outdated only if it has no assignments, or none for one of the slave's
+ * partitions. The slave's epoch must not be adopted in that case, or any slave could exhaust the epoch numbers.
  */
 const isOldCopy = (state: State, { adopted }: Registration): boolean =>
   !traitsOf(state).isSelfGoverned ||
@@ -169,7 +170,9 @@ function dial(state: State, link: LinkId, message: Registration): void {
   dialled.set(link, message);
 }
 
-/** A slave's ports have been dialled. The slave is admitted, or told why not, and then it tries again. */
+/**
+ * Handles the result of dialling a slave's ports: admits the slave, or refuses it with a reason so that it can retry.
+ */
 export function onDialled(state: State, { link, trouble }: Input & { kind: 'dialled' }): void {
   const message = state.newcomers.dialled.get(link);
   // The link has closed meanwhile.
@@ -190,7 +193,7 @@ function admit(state: State, link: LinkId, message: Registration): void {
   const isStart = before?.boot.nonce !== message.boot.nonce;
   expectBeat(state.newcomers, message, before);
   if (before === undefined) state.unused.add(message.slave);
-  // A new machine takes the place of a dead one at once.
+  // When a new `piazza-server` joins, stop waiting for dead slaves, so that it can take over their replicas at once.
   if (before === undefined && isSymmetric(settingsOf(state))) endGraces(state.grace);
   if (before !== undefined && (isStart || before.stage === 'dead'))
     noteReturn(state.grace, message.slave, state.now);
@@ -212,7 +215,7 @@ function admit(state: State, link: LinkId, message: Registration): void {
 
 function refuse(state: State, link: LinkId, message: Registration, refusal: Refusal): void {
   const { slave, store, damaged, isSalvaged = false } = message;
-  // The slave has missed its order to rebuild. The codec has checked the store's form.
+  // Resend `rebuild` to a damaged slave that has missed it. The cast is safe: the codec has validated the store id.
   if (damaged !== undefined && !isSalvaged && state.failedStores.has(store as StoreId))
     return orderRebuild(state, link);
   if (refusal.cause === 'other-history' && state.view.slaves.get(slave)?.store === store)
@@ -259,7 +262,7 @@ function gather(state: State, slave: SlaveId): void {
 }
 
 function refusalOf(state: State, message: Registration): Refusal | undefined {
-  const store = message.store as StoreId; // The codec has checked its form.
+  const store = message.store as StoreId; // Validated by the codec.
   const strangeness = strangenessOf(state, message);
   if (strangeness !== undefined) return { why: strangeness, isFinal: false, needsHelp: true };
   if (state.parting.has(message.slave)) return { why: 'it is still leaving the cluster', isFinal: false };
@@ -307,7 +310,7 @@ function refusalOfStore(
   };
 }
 
-/** Refuses a new slave if the cluster is full: no slave could read a view with one more. */
+/** Refuses a new slave if the cluster already has `MEMBERS_MAX`, the longest list that slaves can decode. */
 function refusalOfAnother({ view }: State): Refusal | undefined {
   if (view.slaves.size < MEMBERS_MAX) return undefined;
   return {
@@ -343,7 +346,7 @@ function recordOf(state: State, message: Registration): SlaveRecord {
     ...(traitsOf(state).isServedAnywhere && { arrival: isReconnection ? known.arrival : nextArrival(state) }),
     stage: stage === 'gone' ? 'joining' : stage,
     ...sicknessIn(known, message),
-  }; // The codec has checked the store's form.
+  }; // The store id was validated by the codec.
 }
 
 /** A sickness outlasts a restart, but not a change of store, since the new store may be on another disk. */
@@ -367,7 +370,7 @@ function open(state: State, link: LinkId, message: Registration, isStart: boolea
   const session = {
     link,
     slave,
-    store: store as StoreId, // The codec has checked its form.
+    store: store as StoreId, // Validated by the codec.
     nonce: boot.nonce,
     program,
     claims: [...message.adopted, ...(message.former ?? [])],
@@ -386,8 +389,8 @@ function open(state: State, link: LinkId, message: Registration, isStart: boolea
 }
 
 /**
- * When the slave first registered after a reboot, perhaps with an earlier leader. Earlier versions do not report that
- * time.
+ * When the slave first registered, with any leader, after its host rebooted. Undefined if there was no reboot. For
+ * older slaves, which do not report the time, this server's own observation is used.
  */
 function rebootOf(state: State, message: Registration, isStart: boolean): Instant | undefined {
   const { slave, isSameKernelBoot, registeredForMs = isStart ? 0 : undefined } = message;
@@ -398,22 +401,22 @@ function rebootOf(state: State, message: Registration, isStart: boolean): Instan
 }
 
 /**
- * Marks a slave's replicas as unfit if its machine restarted, since acknowledged writes may not have reached the disk
- * (I4). This is done only when the slave starts. If it merely registers again, what it has received since is in its
- * memory.
+ * With `--durability os`, marks a slave's replicas as untrusted if its host has rebooted, since acknowledged writes may
+ * not have reached the disk (I4). Call this only for a newly started slave. A slave that merely reconnects has lost
+ * nothing since its start.
  */
 function doubt(state: State, { slave, store, durability, isSameKernelBoot }: Registration): void {
   if (durability !== 'os' || isSameKernelBoot) return;
   state.view.configurations.forEach(({ members }, index) => {
     if (!members.some((member) => member.slave === slave && member.store === store)) return;
-    const partition = index as Partition; // An index of configurations is a partition.
+    const partition = index as Partition; // `configurations` is indexed by partition.
     state.unfit.set(partition, (state.unfit.get(partition) ?? new Set()).add(slave));
   });
 }
 
 /**
- * Sends a slave the view and its pending fences and grows, once its record is durable. Returns false if its link is
- * gone.
+ * Completes a registration once the slave's record is durable: sends the cluster view, and any pending requests to
+ * fence a partition or add a replica. Returns false if the slave's link has closed.
  */
 function welcome(state: State, link: LinkId, message: Registration): boolean {
   const { slave } = message;
@@ -439,7 +442,7 @@ function welcome(state: State, link: LinkId, message: Registration): boolean {
   return true;
 }
 
-/** Makes sure that the slave and the coordination server both know that it is leaving. */
+/** Resumes a drain after a reconnection, if only the slave or only this server knows of the drain. */
 function goOnDraining(state: State, { slave, isLeaving }: Registration): void {
   if (!isLeaving) {
     if (state.view.slaves.get(slave)?.stage === 'draining') sendTo(state, slave, { kind: 'drain' });

@@ -1,27 +1,26 @@
 /**
- * The stages of a slave's life, as a table. The code uses it, and a test walks through it.
+ * The lifecycle of a slave, as a table of transitions between stages.
  *
- * A slave that is `gone`, because it was drained or forgotten, is in no view. If it registers again, it begins a new
- * life at `joining`.
+ * A drained or forgotten slave is `gone`, and is no longer listed. If it registers again, it restarts at `joining`.
  *
- * When a transition happens is decided elsewhere: the heartbeat tally notices silence and death, the planner `settled`
- * and `emptied`, and an operator orders `asked` and `forgotten`.
+ * Transitions are triggered elsewhere: the failure detector reports silence and death, the planner reports `settled`
+ * and `emptied`, and admin commands cause `asked` and `forgotten`.
  */
 import type { Stage as ListedStage } from '../../common/view.ts';
 
 export type Stage = ListedStage | 'gone';
 
 /**
- * What can happen to a slave. `settled`: it holds all that the placement gives it. `silent`, `heard`: suspicion begins,
- * and ends. `asked`: it is to be drained. `emptied`: it holds nothing any more. `died`: it was declared dead.
- * `returned`: it registered again. `forgotten`: an operator gave it up.
+ * What can happen to a slave. `settled`: it holds all its planned partitions. `silent`: it has become suspect. `heard`:
+ * it responds again. `asked`: it is to be drained. `emptied`: it holds no more partitions. `died`: it was declared
+ * dead. `returned`: it has registered again. `forgotten`: an operator has removed it.
  */
 export type StageChange =
   'settled' | 'silent' | 'heard' | 'asked' | 'emptied' | 'died' | 'returned' | 'forgotten';
 
 /**
- * Two transitions are missing on purpose. A joining or draining slave that falls silent keeps its stage; as a suspect
- * it would forget what it was doing. And a dead slave cannot be drained.
+ * The transitions. Two are missing on purpose. A joining or draining slave never becomes `suspect`, since that would
+ * lose track of the join or drain. And a dead slave cannot be drained.
  */
 export const life = {
   joining: { settled: 'alive', asked: 'draining', died: 'dead' },

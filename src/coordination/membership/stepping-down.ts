@@ -1,14 +1,14 @@
 /**
- * Stepping down: a slave stops for a while, and keeps its data and its place (protocol F8).
+ * Stepping down: a slave hands over its partitions to stop for a while, but keeps its data and stays listed (F8).
  *
- *     it asks ─► the target leaves it out ─► leadership transfers ─► journaled as dead ─► durable ─► it is told, and stops
+ *     request ─► left out of the placement ─► leadership transfers ─► durably recorded as dead ─► the slave exits
  *
  * No replacement replica is built. The slave is journaled as dead, so that the next leader neither waits for it nor
  * reports a death: the current leader may be stopping on the same machine. No other state here survives a change of
  * leader, so the slave repeats its request whenever it registers.
  *
- * Invariant: stepping down leaves a partition at least half as many members as it should have. So, if every machine has a
- * replica, every majority of the machines includes a member, however many are told to stop at once.
+ * Invariant: stepping down never leaves a partition with less than half its target number of members. So if every
+ * machine has a replica, any majority of the machines includes a member, even if all are told to stop at once.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { Configuration, SlaveRecord } from '../../common/view.ts';
@@ -56,7 +56,7 @@ function wantedMeanwhile(
   );
   const staying = others.filter((slave) => members.includes(slave));
   const stopping = members.filter(isStopping);
-  // Where a majority is enough, nobody waits for a member that is gone (R16).
+  // With quorum replication, a stopped member does not block writes, so it stays a member (R16).
   if (traitsOf(state).isMajorityEnough) return [...staying, ...stopping];
   const spares = sparesFor(state, staying, others);
   if (spares.length > 0) return [...staying, ...spares];
@@ -65,9 +65,7 @@ function wantedMeanwhile(
   return [...new Set([...staying, ...stopping.slice(-lacking), ...others])];
 }
 
-/**
- * The spare slaves that must get the partition before a member stops, or it would have too few members for writes (F9).
- */
+/** The spare slaves that must get a replica before a member stops, so that enough members remain for writes (F9). */
 function sparesFor(
   state: State,
   staying: readonly SlaveId[],
@@ -95,15 +93,15 @@ export function tendStopping(state: State): void {
   for (const [slave, stage] of state.stopping) {
     const record = state.view.slaves.get(slave);
     if (record === undefined || stage !== 'asked' || state.parting.has(slave)) continue;
-    // An index of configurations is a partition.
+    // `configurations` is indexed by partition.
     if (!state.view.configurations.some((_, index) => isNeeded(state, slave, index as Partition)))
       release(state, record);
   }
 }
 
 /**
- * Cancels unwanted grows in the partitions of stopping slaves. A full sync may take minutes, and blocks the leadership
- * transfer.
+ * Cancels the building of replicas ("grows") that are no longer wanted in the partitions of stopping slaves. A full
+ * sync may take minutes, and blocks the leadership transfer.
  */
 function dropNeedlessGrows(state: State): void {
   for (const [partition, intention] of state.intentions) {

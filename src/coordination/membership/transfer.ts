@@ -1,10 +1,10 @@
 /**
- * `SENTINEL FAILOVER`: the only partition gets another owner, and keeps its members.
+ * `SENTINEL FAILOVER` in a single-partition cluster: promotes a follower to owner, and keeps the same members.
  *
- *     order ─► the target names a follower first ─► the planned leadership transfer ─► the follower stays the owner
+ *     command ─► the placement puts a follower first ─► leadership transfer ─► the follower stays the owner
  *
- * The request is not journaled. If the leader changes first, the owner stays, as after a failover that Redis' Sentinels
- * abort.
+ * The request is kept only in memory. If the leading coordination server changes before the transfer, the old owner
+ * stays, as when Redis Sentinel aborts a failover.
  */
 import { partition, type SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
@@ -12,14 +12,14 @@ import type { Placement } from '../placement/placement.ts';
 import { configurationAt, settingsOf, type State } from '../state.ts';
 import type { Refusal } from './order.ts';
 
-/** Refusals that begin with a code of Redis' Sentinels. */
+/** Errors that start with Redis Sentinel's error codes. */
 export const IN_PROGRESS = 'INPROG Failover already in progress';
 export const NO_FOLLOWER = 'NOGOODSLAVE No suitable replica to promote';
 
 /** The minimum time between two transfers, since each stalls writes for a moment. */
 const GAP_MS = 1_000;
 
-/** A transfer that has not begun by then is given up. */
+/** A transfer is abandoned if it has not begun within this time. */
 const BEGIN_TIMEOUT_MS = 10_000;
 
 const ONLY = partition(0);

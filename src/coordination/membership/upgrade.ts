@@ -2,15 +2,15 @@
  * Finishes an upgrade: the cluster's feature version rises when all its servers support the new one
  * (`common/feature-version.ts`).
  *
- *     the last earlier program is gone ─► ten minutes, or an order ─► slaves store the format ─► durable ─► announced
+ *     all are upgraded ─► ten minutes, or an admin command ─► slaves store the format ─► durable ─► announced
  *
  * Slaves store the new format number first, because a log entry in the new format may reach a follower before the
  * announcement does. If the follower were killed then, an earlier version would open its directory, and report it as
  * damaged.
  *
- * A downgrade is possible until the format is stored. From then on earlier programs are refused (`versions.ts`), and
- * the journal's format keeps them from leading. A new cluster has nothing to go back to, so it begins with what its
- * slaves support.
+ * A downgrade is possible until the format is stored. From then on older versions are refused (`versions.ts`), and
+ * cannot lead because they reject the metadata log's format. A new cluster needs no downgrade period, so it starts at
+ * once with the feature version that its slaves support.
  */
 import { isFounded } from '../../common/view.ts';
 import type { SlaveId } from '../../common/ids.ts';
@@ -50,7 +50,10 @@ export function upgradeStatusOf(state: State): Pick<Status, 'upgrading' | 'isUpg
   return { upgrading: laggardsOf(state), ...(isUpgradeFinal && { isUpgradeFinal }) };
 }
 
-/** To be called in each step, before anything is planned: the first partitions are given out at the right feature version. */
+/**
+ * Finishes the upgrade when it is due and no old server is left. Call this in each step before planning, so that a new
+ * cluster assigns its first partitions under the right feature version.
+ */
 export function lookForLaggards(state: State): void {
   if (state.level >= FEATURE_VERSION) return;
   const { upgrade, now } = state;

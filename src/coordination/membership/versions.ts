@@ -1,9 +1,10 @@
 /**
- * Versions side by side: which programs may be in one cluster.
+ * Decides which Piazza versions may run together in one cluster.
  *
- * During an upgrade there are two versions, and each server understands all others. A third version would cut the cluster in
- * two halves that take each other for dead. So it is refused at the door. A refused slave keeps its data, serves clients as
- * long as its leases hold, and goes on asking. When an upgrade is finished, the earlier version is refused, too.
+ * During an upgrade, two consecutive versions run side by side and understand each other. A third version could split
+ * the cluster into groups that consider each other dead, so its slaves are refused when they register. A refused slave
+ * keeps its data, serves clients while its leases last, and keeps retrying. Once the upgrade is finished, the older
+ * version is refused too.
  */
 import { featureVersionOf } from '../../common/feature-version.ts';
 import type { Registration } from '../../common/message/control.ts';
@@ -14,7 +15,7 @@ import type { State } from '../state.ts';
 export const TOO_OLD =
   'is too old for this cluster, whose upgrade is finished: start it with the version of the other servers';
 
-/** Why the program of a slave cannot be part of this cluster; undefined if it can. */
+/** Why a slave's version is incompatible with this cluster, or undefined if it is compatible. */
 export function strangenessOf(state: State, { slave, program }: Registration): string | undefined {
   const age = program === undefined ? 'an earlier version' : `version ${program.version}`;
   const own = `${slave} (${age})`;

@@ -1,8 +1,8 @@
 /**
  * The admin command that makes a slave start or stop voting against all writes (only with `two-phase`).
  *
- *     order ─► the slave is told ─► it says that it has heard ─► the order is answered
- *                                └─► it is lost, or says nothing ─► refused
+ *     command ─► sent to a slave ─► the slave confirms ─► OK
+ *                                └─► the slave disconnects or times out ─► error
  *
  * So once the operator has the reply, the veto is in effect. It is kept only in the slave's memory, and ends with that
  * process.

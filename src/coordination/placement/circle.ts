@@ -8,8 +8,8 @@ import type { SlaveId } from '../../common/ids.ts';
 import type { Ring } from './ring.ts';
 
 /**
- * The ring as flat arrays: virtual nodes in the order of their tokens, slaves as indices. It is walked half a million times for
- * a placement, so a step must cost next to nothing.
+ * The ring as flat arrays: virtual nodes in token order, with slaves as indices. Computing a placement walks the ring
+ * up to half a million times, so each step must be very cheap.
  */
 export interface Circle {
   readonly tokens: Float64Array;
@@ -21,7 +21,7 @@ export interface Circle {
 export interface Load {
   readonly own: Int32Array;
   readonly followed: Int32Array;
-  /** The last walk that met each slave. This serves as a set that need not be emptied between walks. */
+  /** For each slave, the number of the last ring walk that visited it: a visited set that never needs clearing. */
   readonly met: Int32Array;
   walks: number;
   readonly ownMax: number;

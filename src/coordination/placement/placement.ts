@@ -1,24 +1,24 @@
 /**
- * The placement: which slaves *should* hold which partition. Which ones *do* is in the view.
+ * The placement: which slaves *should* hold each partition, by consistent hashing with bounded loads.
  *
  *        p                      Partition p lies at p/partitions of the circle. The first slave on
  *     ───┼──s2──s1──s2──s3──►   the way from there is its owner, and the next ones hold its replicas:
  *           own  follow         here s2 and s1 (the second virtual node of s2 is the same slave).
  *
- * Partitions lie on the circle evenly and in order. So a slave owns runs of neighbouring partitions, which keeps
- * clients' tables short, and only the tokens are uneven. Limits on the load level that out: a slave that already owns
- * ⌈1.25 × the mean⌉ is passed over, and the same limit holds for replicas. Partitions choose in a fixed, shuffled order.
- * In ascending order, those that pass over a full slave would all lie at the far end of its arcs and crowd the same
- * neighbour, and joins would move more data.
+ * Partitions are spaced evenly and in order around the circle, so a slave owns runs of adjacent partitions, which keeps
+ * clients' slot tables short. Tokens are spaced unevenly, so a load limit evens things out: a slave that already owns
+ * ⌈1.25 × the mean⌉ is skipped, and likewise for follower replicas. Partitions are assigned in a fixed, shuffled order.
+ * In ascending order, a full slave's overflow would all lie at the far end of its arcs and go to the same neighbour,
+ * and joins would move more data.
  *
  * With one token for each slave there is no limit. This is the textbook ring: a slave's replicas are of what its
  * predecessor owns, and when a slave dies, its successor takes over the whole arc.
  *
- * Slaves of one zone may fail together. So the replicas of a partition are spread over as many zones as possible, and
- * evenly if there are more replicas than zones. The owner is chosen by the ring alone. A slave without a zone counts as a
- * zone of its own. (If all of these were one zone, as in systems with a default rack, the first slave with a named zone
- * would have to hold a replica of everything.) If separate zones and the load limit cannot both be had, zones win: an
- * uneven cluster is slower, but it loses no key when a zone fails. `zoned-replicas.ts` shows how the replicas are chosen.
+ * Slaves in one zone may fail together, so a partition's replicas are spread over as many zones as possible, and evenly
+ * if there are more replicas than zones. The owner is chosen by the ring alone. Each slave without a zone counts as a
+ * zone of its own. (If such slaves shared a default zone, the first slave with a named zone would have to hold a
+ * replica of everything.) Where zone separation conflicts with the load limit, zones win: an uneven cluster is slower,
+ * but loses no key when a zone fails. See `zoned-replicas.ts`.
  *
  * This is a pure function of ring, settings and zones, so the same ring always gives the same placement.
  *
@@ -45,7 +45,7 @@ export interface PlacementSettings {
   readonly tokens: number;
 }
 
-/** The members of each partition, by its index, the owner first. They are empty if the ring is empty. */
+/** Each partition's members, owner first, indexed by partition. The lists are empty if the ring is empty. */
 export type Placement = readonly (readonly SlaveId[])[];
 
 /** A slave's largest load, as a multiple of the mean. Closer to 1 is more even, but each join moves more data. */
@@ -86,7 +86,7 @@ export function placementOf(
   const placement: SlaveId[][] = Array.from({ length: partitions }, () => []);
   for (const partition of shuffled(partitions)) {
     const members = place(circle, load, { start: starts[partition] ?? 0, wanted, zones });
-    placement[partition] = members.map((index) => slaves[index] as SlaveId); // An index of this very list.
+    placement[partition] = members.map((index) => slaves[index] as SlaveId); // A valid index into `slaves`.
   }
   return placement;
 }
@@ -99,7 +99,10 @@ interface Want {
   readonly zones: Zones | undefined;
 }
 
-/** The index of the first virtual node at or after each partition's point. Both go upwards, so one pass is enough. */
+/**
+ * The index of the first virtual node at or after each partition's point. Points and tokens are both sorted, so one
+ * pass is enough.
+ */
 function startsOf({ tokens }: Circle, partitions: number): Int32Array {
   let vnode = 0;
   return Int32Array.from({ length: partitions }, (_, partition) => {
@@ -122,7 +125,7 @@ function loadOf(slaves: number, wanted: number, { partitions, tokens }: Placemen
   };
 }
 
-/** All partitions in an order that is the same on every machine and has nothing to do with the arcs. */
+/** All partitions in a deterministic pseudo-random order, unrelated to their positions on the circle. */
 function shuffled(partitions: number): readonly number[] {
   // The hash in the upper bits, the index in the lower ones: 46 bits, which a double holds exactly. A typed array sorts
   // them as numbers.
@@ -157,7 +160,9 @@ function ownerVnode({ vnodeSlaves }: Circle, load: Load, start: number): number 
   invariant(false, 'somebody has room for one more partition');
 }
 
-/** The next different slaves after the owner's virtual node. Full ones are taken only if there are no others. */
+/**
+ * The next distinct slaves after the owner's virtual node. Slaves at their load limit are used only as a last resort.
+ */
 function replicasAfter(
   { vnodeSlaves, slaves }: Circle,
   load: Load,

@@ -1,5 +1,5 @@
 /**
- * The ring: which slave sits where on the circle.
+ * The consistent hash ring: the positions (tokens) of each slave's virtual nodes on a circle.
  *
  *            0
  *       s3 ·   · s1        Each slave has several tokens. On the way round from a point
@@ -14,8 +14,8 @@
  * Invariants
  *   1. The ring depends on which slaves sit on it, not on the order in which they joined.
  *   2. A slave has at most one virtual node at a token. (The tree would silently keep both.)
- *   3. If the tokens of two slaves collide, both keep their virtual nodes, the smaller id first. When that one leaves, the
- *      other is already there.
+ *   3. If two slaves' tokens collide, both virtual nodes are kept, ordered by slave id. So removing either slave
+ *      leaves the other's virtual node in place.
  */
 import createTree from 'functional-red-black-tree';
 
@@ -34,7 +34,7 @@ export interface Vnode {
 export interface Ring {
   /** Ordered by token, then by id. The key is the virtual node itself; the value is only its slave again. */
   readonly vnodes: createTree.Tree<Vnode, SlaveId>;
-  /** How many tokens each slave joined with. They are needed to remove its virtual nodes. */
+  /** Each slave's number of tokens, which is needed to remove its virtual nodes. */
   readonly tokensOf: ReadonlyMap<SlaveId, number>;
 }
 
@@ -50,7 +50,7 @@ export function point(at: number): Point {
   return at as Point;
 }
 
-/** A slave's token number `counter`. */
+/** The token of a slave's `counter`-th virtual node. */
 export const tokenOf = (slave: SlaveId, counter: number): Point => point(hash32(`${slave}#${counter}`));
 
 export const emptyRing: Ring = { vnodes: createTree<Vnode, SlaveId>(compareVnodes), tokensOf: new Map() };
@@ -59,9 +59,7 @@ export const emptyRing: Ring = { vnodes: createTree<Vnode, SlaveId>(compareVnode
 export const ringOf = (slaves: Iterable<SlaveId>, tokens: number): Ring =>
   [...slaves].reduce((ring, slave) => join(ring, slave, tokens), emptyRing);
 
-/**
- * The ring of exactly these slaves, made from one that has most of them. The same ring is returned if nothing changes.
- */
+/** Adds and removes slaves so that the ring has exactly `slaves`. Returns the same object if nothing changes. */
 export function updatedRing(ring: Ring, slaves: ReadonlySet<SlaveId>, tokens: number): Ring {
   let next = ring;
   for (const slave of ring.tokensOf.keys()) if (!slaves.has(slave)) next = leave(next, slave);
@@ -94,7 +92,7 @@ export const slavesOf = (ring: Ring): readonly SlaveId[] => [...ring.tokensOf.ke
 export const successor = ({ vnodes }: Ring, at: Point): Vnode | undefined =>
   vnodes.ge({ token: at, slave: BEFORE_ALL }).key ?? vnodes.begin.key;
 
-/** Every virtual node once, beginning with the successor of this point. It is lazy: stopping early saves the rest. */
+/** Lazily yields every virtual node once, beginning with the successor of `from`. */
 export function* walk({ vnodes }: Ring, from: Point): Generator<Vnode, void, undefined> {
   const here = { token: from, slave: BEFORE_ALL };
   for (const at = vnodes.ge(here); at.key !== undefined; at.next()) yield at.key;
@@ -112,7 +110,7 @@ function compareVnodes(a: Vnode, b: Vnode): number {
   return a.token - b.token || compareIds(a.slave, b.slave);
 }
 
-/** Compares by code unit, which is the same on every machine, whatever its language. */
+/** Compares by code unit, so that the order does not depend on the host's locale. */
 function compareIds(a: SlaveId, b: SlaveId): number {
   if (a === b) return 0;
   return a < b ? -1 : 1;

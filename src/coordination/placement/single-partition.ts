@@ -2,17 +2,17 @@
  * The placement of a cluster with one partition. There is no load to balance, and each change of owner disconnects
  * Sentinel clients. So existing members stay, and the ring only fills vacancies. The order of preference is:
  *
- *     members ─► slaves that had a place ─► those that the ring names ─► the rest        in each group the live ones first
+ *     members ─► the previous placement ─► the ring's choice ─► the rest        (live slaves first in each group)
  *
  * Invariants
- *   1. The result has as many places as the ring's placement, in as many zones.
+ *   1. The result has as many slaves as the ring's placement, and covers as many zones.
  *   2. The owner stays the owner while it is alive and among the slaves.
  *   3. A live member loses its place only to a slave of a zone with fewer members, or if there are too many members.
  */
 import type { SlaveId } from '../../common/ids.ts';
 
 export interface SinglePartition {
-  /** The slaves that may hold a replica, including dead slaves in their rejoin grace. */
+  /** The slaves that may hold a replica, including dead slaves that are still within their grace period to rejoin. */
   readonly slaves: readonly SlaveId[];
   readonly dead: ReadonlySet<SlaveId>;
   readonly zones: ReadonlyMap<SlaveId, string>;

@@ -4,10 +4,10 @@
  *     owner in a │ walk on:  a1  a2  b1  a3  c1  b2 …      two replicas: b1, c1
  *                │                   └───────┴── the first of each zone that holds nothing yet
  *
- * It works in rounds: a zone gets a second member only when every zone has one, and so on. Within a round, the next
- * slave on the walk that has room is taken, as without zones. If only full slaves are left in the zones whose turn it
- * is, the least loaded is taken, or the first on the walk if several are equal. Loads are compared in quarters of the
- * limit: finer steps would be more even, but a join would move more data.
+ * Replicas are chosen in rounds: a zone gets a second member only when every zone has one, and so on. Each round walks
+ * the ring, and picks the next slave below its load limit from each eligible zone. If a zone has only full slaves, the
+ * least loaded is picked, with ties broken by ring order. Loads are rounded to quarters of the limit for this: finer
+ * steps would balance better, but a join would move more data.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import type { SlaveRecord } from '../../common/view.ts';
@@ -21,16 +21,16 @@ export interface Zones {
   readonly sizes: Int32Array;
 }
 
-/** The zones of the slaves that have one. */
+/** Each slave's zone name. Slaves without a zone are omitted. */
 export const zoneNames = (slaves: Iterable<SlaveRecord>): ReadonlyMap<SlaveId, string> =>
   new Map([...slaves].flatMap(({ id, zone }) => (zone === undefined ? [] : [[id, zone] as const])));
 
-/** Undefined if no two slaves share a zone. */
+/** Numbers the slaves' zones. Returns undefined if no two slaves share a zone. */
 export function zonesOf(slaves: readonly SlaveId[], names: ReadonlyMap<SlaveId, string>): Zones | undefined {
   const indices = new Map<string, number>();
   const zoneOf = Int32Array.from(slaves, (slave) => {
     const name = names.get(slave);
-    // No zone's name begins with a blank, so this cannot be another slave's zone.
+    // A slave without a zone gets a zone of its own. The leading space avoids a clash with real zone names.
     const own = name ?? ` ${slave}`;
     const index = indices.get(own) ?? indices.size;
     indices.set(own, index);

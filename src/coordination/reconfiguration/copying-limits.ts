@@ -1,5 +1,5 @@
 /**
- * How many partitions an owner sends, and a learner receives, at the same time.
+ * Limits how many partitions a slave sends or receives at the same time while new replicas are built.
  *
  * Missing replicas, and those of a leaving slave, are copied with high concurrency. Rebalancing can wait, so it runs
  * slowly and leaves resources to clients. Small partitions cost mostly round trips, so many are copied at once.

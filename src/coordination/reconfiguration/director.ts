@@ -1,5 +1,7 @@
 /**
- * The director: carries out the planner's steps. The number (epoch) of a step is journaled before anybody hears of it.
+ * Carries out the planner's steps. A *fence* starts a partition's new epoch, for a failover or a change of members. A
+ * *grow* adds a replica, and *found* assigns a partition's first members. Each step is written to the metadata log
+ * (journal) with its epoch, as an *intention* or a result, before any slave is told.
  *
  *     fence    intention ─► durable ─► … (`fencing.ts`) ─► result ─► durable ─► announced
  *     grow     intention ─► durable ─► order to the owner ─► it has adopted ─► result ─► durable ─► announced
@@ -53,8 +55,8 @@ export function plan(state: State): void {
   if (!state.mustPlan || state.now < state.planFrom || state.now < state.planAgainFrom) return;
   state.mustPlan = false;
   state.planAgainFrom = after(state.now, restMsOf(settingsOf(state).partitions));
-  // A partition whose result is on its way to the journal is left out until it is there. A record written now would
-  // contain the old configuration, and undo the result.
+  // Skip partitions whose new configuration is still being journaled. A record written now would contain the old
+  // configuration, and overwrite the new one.
   const steps = replicate(situationOf(state)).filter(({ partition }) => !state.concluding.has(partition));
   noteLost(state, steps);
   if (traitsOf(state).isSelfGoverned) reopen(state);
@@ -114,7 +116,7 @@ function restingOf(state: State): ReadonlySet<Partition> {
 
 /**
  * Decides which slave is removed when two slaves cannot reach each other. The criteria, in order: worse health, cut off
- * from more slaves, more suspect, more complaints against it, the name that sorts last.
+ * from more slaves, higher `suspicionOf`, reported unreachable by more slaves, the name that sorts last.
  */
 function yielding(state: State): ReadonlyMap<SlaveId, ReadonlySet<SlaveId>> {
   const heard = complaints(state.tally, state.now);
@@ -183,8 +185,8 @@ export function forfeit(state: State, partitions: readonly Partition[]): void {
 }
 
 /**
- * The configuration of a partition that starts again. It is empty, unless only a majority was missing: then the members
- * that are alive keep what they have, and elect the one whose log goes furthest.
+ * The new configuration of a forfeited partition. The partition restarts empty, except if it only lacked a quorum: then
+ * the live members keep their data, and elect the member with the newest log.
  */
 function startAgain(state: State, partition: Partition, number: Epoch): Configuration {
   const before = configurationAt(state, partition);
@@ -289,7 +291,7 @@ export function orderGrow(state: State, partition: Partition): void {
 export function dropGrow(state: State, partition: Partition, epoch: Epoch): void {
   const grow = state.grows.get(partition);
   if (grow?.isDropping === true) return;
-  // There may be no entry: the grow may have been ordered before the last restart.
+  // `grow` is undefined if the grow was started before this server became the leader.
   state.grows.set(partition, { epoch, isDropping: true });
   orderGrow(state, partition);
 }

@@ -1,5 +1,6 @@
 /**
- * Delays the completion of a fence when the members that it would remove may hold the only complete copy of the data.
+ * Delays a failover (fence) when the members that it would remove may hold the only complete copy of the data. Such a
+ * delay is called a *hold*.
  *
  * Those slaves stay members, and are sent the fence when they register again. The fence does not wait for a slave that
  * an operator has forgotten, or that has returned with another store.
@@ -10,11 +11,14 @@ import { type Configuration, hasMember, type Member, sameMember, isSymmetric } f
 import { type FenceRound, isAlive, isAvailable, settingsOf, type State } from '../state.ts';
 import { unableToLearn } from './learners.ts';
 
-/** Machines that lose power together are mostly back within this time of each other. */
+/**
+ * How long a fence waits for a second member's answer. After a power cut, hosts usually boot within this time of each
+ * other.
+ */
 const SECOND_ANSWER_MS = 15_000;
 /**
- * The longer wait in symmetric mode (F9) when several members are missing. It allows for a slow boot, and never applies
- * after a single failure.
+ * The longer wait when several members of a `piazza-server` cluster are missing (F9). It allows for a slow boot, and
+ * never applies after a single failure.
  */
 const SLOW_BOOT_MS = 600_000;
 
@@ -28,7 +32,7 @@ export function holdOf(state: State, round: FenceRound, result: Configuration): 
   return leftMs > 0 ? { reason: 'rebooted', ...who, leftMs } : undefined;
 }
 
-/** The holds of all partitions, for the status. Equal ones are merged and counted. */
+/** The holds of all partitions, for the status. Identical holds are merged, with a count of their partitions. */
 export function holdsOf({ fences }: State): readonly Hold[] {
   const holds = new Map<string, Hold>();
   for (const { hold } of fences.values()) {
@@ -53,7 +57,7 @@ const removedBy = (
       view.slaves.get(member.slave)?.isGivenUp !== true,
   );
 
-/** Whether the partition would have too few members to take writes, and nobody to add (F9). */
+/** Whether the partition would have too few members to accept writes, and no spare slave could be added (F9). */
 export function isTooFew(state: State, round: FenceRound, result: Configuration): boolean {
   const { intention, answers } = round;
   if (result.members.length >= (settingsOf(state).membersMin ?? 1)) return false;

@@ -1,12 +1,13 @@
 /**
- * Fences, from the intention to the new configuration.
+ * Runs fences. A fence makes a partition's members reject all older epochs, and ends in a new configuration (epoch and
+ * member list). It is first recorded in the metadata log (journal) as an *intention*.
  *
  *     intention ─► durable ─► fence to all members ─► answers, leases run out ─► result            (a slave is gone)
  *     intention ─► durable ─► the owner finishes its writes ─► fence to the others ─► …            (a leadership transfer)
  *
- * Before a leadership transfer only the owner is asked at first (F7). It takes no new writes and finishes those under way, so
- * that no client is left without an outcome. It has a limited time for that. Then all members are asked, as after a
- * death.
+ * In a planned leadership transfer, the owner is fenced first (F7). It stops accepting writes, and gets a limited time
+ * to finish those in flight, so that every client learns its outcome. Then the other members are fenced, as in a
+ * failover.
  */
 import { addTo } from '../../common/util/add-to.ts';
 import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
@@ -39,7 +40,8 @@ import { invariant } from '../../common/invariant.ts';
 /** How long an owner may finish its writes before a leadership transfer. */
 const QUIESCE_FIRST_MS = 250;
 /**
- * How much longer the owner may take while all members are heard. If they are slow, new writes would be slow as well.
+ * Extra time for the owner to finish its writes, as long as all members send heartbeats. Waiting costs little, because
+ * slow members would delay new writes as well.
  */
 const QUIESCE_MORE_MS = 1_000;
 
@@ -102,7 +104,7 @@ function isAsked(state: State, { intention, answers }: FenceRound, slave: SlaveI
 const ownerOf = (state: State, partition: Partition): SlaveId | undefined =>
   configurationAt(state, partition).members[0]?.slave;
 
-/** The owner has finished its writes, or its time is over. The other members are asked now. */
+/** Sends the fences to the other members, once the owner has finished its writes or has timed out. */
 function endQuiesce(state: State, rounds: readonly FenceRound[]): void {
   const slaves = new Set<SlaveId>();
   for (const round of rounds) {
@@ -162,7 +164,7 @@ function concludeWithPasts(state: State, results: ReadonlyMap<Partition, Configu
 function outcomeOf(state: State, partition: Partition, result: Configuration): FenceOutcome {
   const round = state.fences.get(partition);
   invariant(round, 'it is the result of a fence');
-  // What only a removed member knows is not part of this history.
+  // Ignore the answers of removed members, since their log entries and configurations are not carried forward.
   const staying = new Map(
     [...round.answers].filter(([slave]) => result.members.some((one) => one.slave === slave)),
   );
@@ -190,8 +192,8 @@ function isQuiesceOver({ now, tally }: State, { quiescedUntil, intention }: Fenc
 }
 
 /**
- * Whether a member may still answer. Leaving out one that is merely slow would mean copying everything that it holds
- * again. So a member that is heard, and about which nobody complains, gets more time.
+ * Whether to keep waiting for a member's answer. Removing a member that is merely slow would cost a full resync. So a
+ * member gets extra time if it sends heartbeats, and the fence is not meant to exclude it.
  */
 function isWaiting(state: State, { intention, answers, until }: FenceRound): boolean {
   if (state.now >= after(until, SLOW_MS)) return false;
@@ -203,7 +205,10 @@ function isWaiting(state: State, { intention, answers, until }: FenceRound): boo
   });
 }
 
-/** A sick member is not waited for once a sound one has answered, unless it is slow and needed (U4). */
+/**
+ * Whether to stop waiting for a sick member because a healthy member has answered. A member that is only slow is still
+ * waited for if the fence means to keep it (U4).
+ */
 function isPassedOver(
   state: State,
   slave: SlaveId,
@@ -258,7 +263,7 @@ function resultOf(state: State, partition: Partition, round: FenceRound): Config
 }
 
 /**
- * The newest configuration that a member has adopted. A grow may be in force although the journal never heard of it.
+ * The newest configuration that any member has adopted. The owner may have added a replica that is not journaled yet.
  */
 function effectiveOf(journaled: Configuration, answers: ReadonlyMap<SlaveId, HeardAnswer>): Configuration {
   let effective = journaled;

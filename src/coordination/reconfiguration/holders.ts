@@ -1,11 +1,12 @@
 /**
- * The slaves that could bring data back: members of a configuration, and those that an intention may have made members.
+ * The slaves that may hold data: the members of any partition, and slaves that a pending membership change (an
+ * intention) may already have made members.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { Configuration, Member } from '../../common/view.ts';
 import type { Intention } from './situation.ts';
 
-/** Everybody who may be a member because of an intention. */
+/** The slaves that may be members while this change is pending. */
 export const namedIn = (intention: Intention): readonly Member[] =>
   intention.kind === 'grow' ? intention.members : intention.ask;
 

@@ -1,12 +1,12 @@
 /**
- * Leadership transfers in batches: fences that can wait, because a slave joins, returns or leaves but none has
- * died.
+ * Batches planned leadership transfers. These changes of owner or members ("fences") are not urgent, because they
+ * follow a slave joining, returning or leaving rather than a failure.
  *
- *     due ─► batch: one number, one commit, one frame for each slave ─► all partitions are open again ─► next batch
+ *     due ─► batch: one epoch, one commit, one frame for each slave ─► all partitions are open again ─► next batch
  *
- * While a partition is handed over, its clients wait, and so does everything that they have sent after it. Most of that
- * time is spent waiting for disks, and the partitions of a batch share these waits. So a batch takes little longer than
- * a single partition, and only its size is limited.
+ * While a partition is transferred, its commands wait, as do all commands pipelined behind them. Most of that time is
+ * spent on disk writes, which the partitions of a batch share. So a batch takes little longer than a single partition,
+ * and batches run back to back, limited only in size.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
@@ -18,9 +18,9 @@ import { severityIn } from '../health/severity.ts';
 type Fence = Step & { readonly kind: 'fence' };
 
 /**
- * The batch sizes: one in this many partitions is handed over at a time. A draining slave has little time, so its
- * batches are larger. A stopping slave gets the largest: it may be in all partitions, and any that remain at its
- * deadline fail over together.
+ * The batch sizes, as divisors of the partition count. A draining slave has little time, so its batches are larger. A
+ * stopping slave gets the largest batches: it may be in all partitions, and those still left at its deadline would all
+ * fail over at once.
  */
 export const ONE_IN = { stopping: 4, leaving: 16, balance: 64 };
 

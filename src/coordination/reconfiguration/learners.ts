@@ -1,4 +1,4 @@
-/** Which slaves cannot become learners now. */
+/** Which slaves cannot become learners now, that is, cannot receive a new replica. */
 import type { SlaveId } from '../../common/ids.ts';
 import { avoidedIn } from '../health/avoidance.ts';
 import type { Session, State } from '../state.ts';
@@ -9,8 +9,8 @@ export function unableToLearn(state: State): ReadonlySet<SlaveId> {
 }
 
 /**
- * A slave whose heartbeats are lost would be a member for a moment, and then hold up all writes until it is declared
- * dead.
+ * Whether the slave is low on space, is damaged, or cannot get its heartbeats through. In the last case it would block
+ * all writes as a member, until it is declared dead.
  */
 const isUnable = ({ newcomers, view }: State, { slave, report, damaged }: Session): boolean =>
   report?.isLowOnSpace === true ||

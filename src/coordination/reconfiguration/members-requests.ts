@@ -3,8 +3,8 @@
  *
  *     request ─► the owner ─► its members agree ─► elected ─► journaled ─► announced
  *
- * The members decide, and the journal only follows them. So nothing is journaled beforehand. A request may get lost, and is
- * sent again until the view shows its result.
+ * The members decide, and the metadata log (journal) only records the outcome, so requests are not journaled. A request
+ * may get lost, so it is repeated until the partition's configuration shows the result.
  */
 import { addTo } from '../../common/util/add-to.ts';
 import { epoch, type Partition, type SlaveId } from '../../common/ids.ts';
@@ -72,8 +72,8 @@ const isSame = (a: MembersRequest, b: MembersRequest): boolean =>
   a.goes?.store === b.goes?.store;
 
 /**
- * Copies are limited for each slave. All other changes close the partition for a moment, so they are limited for the
- * whole cluster.
+ * Returns a function that decides whether another request may start. Replica copies are limited per slave. Other
+ * changes make a partition briefly unavailable, so they are limited across the cluster.
  */
 function limitsOf(state: State): (step: MembersRequestStep) => boolean {
   const busy = new Map<SlaveId, number>();
@@ -101,7 +101,7 @@ function limitsOf(state: State): (step: MembersRequestStep) => boolean {
   };
 }
 
-/** The members of these partitions have elected an owner, and it has opened them. */
+/** Handles a report that these partitions have elected an owner, which is now serving them. */
 export function onElected(state: State, items: readonly HeldPartition[]): void {
   const results = new Map<Partition, Configuration>();
   const later: HeldPartition[] = [];
@@ -132,8 +132,8 @@ export function onElected(state: State, items: readonly HeldPartition[]): void {
 }
 
 /**
- * Marks partitions as open again that were closed because their owner, or too many members, were taken for dead. An
- * owner that is back and was not replaced sends no new report of opening.
+ * Marks partitions as available again after their owner, or too many of their members, were wrongly declared dead. An
+ * owner that was never replaced does not report again that it is serving.
  */
 export function reopen(state: State): void {
   for (const partition of state.closed.keys()) {

@@ -2,16 +2,17 @@
  * Records the state of a partition's log whenever an owner took over, to detect a second (diverged) history (N6).
  *
  *     ── epoch 5 ──┬── epoch 6 ──── epoch 8 ──►                             the first history, which only B still has
- *                  └─ A is put back ─────────── epoch 6 ──── epoch 9 ──►    the second, which the journal knows
+ *                  └─ A is rolled back ──────── epoch 6 ──── epoch 9 ──►    the second, which the journal knows
  *
- * An *opening* is the moment at which an owner begins to serve. Every committed entry of an earlier epoch is in the log
- * with which that owner began. An elected owner also logs a first entry, and no entry of the same or a later epoch has
- * an older timestamp. A committed entry that breaks these rules is of another history; an entry of this history never
- * does, however old it is. A fence logs no entry, so `past-owners.ts` takes the place of the timestamp.
+ * An *opening* is the moment at which an owner begins to serve, after a Raft election or a fence (a failover run by the
+ * coordination server). Within one history, two rules hold. The owner's log at its opening contains every committed
+ * entry of earlier epochs. And an elected owner logs a first entry, whose timestamp is a lower bound for all later
+ * entries. A committed entry that breaks a rule must come from another history. A fence logs no first entry, so
+ * `past-owners.ts` replaces the second rule there.
  *
- * Both histories may use the same epochs and sequence numbers, and the second may grow longer. But it began with a
- * shorter log, so its first opening exposes the first history. That opening follows a restart, or is missed by the
- * member with the first history.
+ * Both histories may use the same epochs and sequence numbers, and the second may grow longer. But the second began
+ * with a shorter log, so the first history's entries conflict with the second's first opening. That opening is kept,
+ * because it either follows a restart or is missed by the member that has the first history.
  */
 import type { Epoch, StoreId } from '../../common/ids.ts';
 import type { HeldPartition, LogEnd, Opening, StampedEntry } from '../../common/message/control.ts';
@@ -20,15 +21,15 @@ import { type Configuration, ELECTIONS_MAX } from '../../common/view.ts';
 export interface PastOpenings {
   /** The openings of both elections and fences, oldest first. */
   readonly elections?: readonly PastOpening[] | undefined;
-  /** Each member's boot nonce, as last seen at an opening. */
+  /** Each member's boot nonce (the random id of its current process), as last seen at an opening. */
   readonly starts?: Readonly<Record<StoreId, string>> | undefined;
 }
 
-/** Earlier versions keep only the epoch, the owner and `endSeq`. */
+/** A recorded opening. Older Piazza versions stored only the epoch, the owner and `endSeq`. */
 interface PastOpening extends Pick<Configuration, 'epoch' | 'ownerNonce'> {
   /** Where the owner's log ended when it opened. */
   readonly endSeq: number;
-  /** Only after a fence: the epoch of that log's last entry. */
+  /** The epoch of the last entry in the owner's log. Set only after a fence. */
   readonly endEpoch?: Epoch | undefined;
   readonly opening?: Opening | undefined;
   /**
@@ -90,9 +91,9 @@ const missedIn = (openings: readonly PastOpening[]): readonly StoreId[] =>
 /**
  * The openings that remain valid when a fence starts from the configuration `before`, with a log that ends at `best`.
  *
- * Members of `before` no longer count as absent: they may have returned by a grow, which records no opening. Openings
- * that contradict `best` are dropped, since that whole log is now committed (F4), even a tail that an earlier fence cut
- * off and a snapshot brought back.
+ * Members of `before` no longer count as absent: they may have been added back as new replicas, which records no
+ * opening. Openings that contradict `best` are dropped, since that whole log is now committed (F4), even a tail that an
+ * earlier fence cut off and a snapshot brought back.
  */
 export function openingsInForce(
   { elections = [], starts }: PastOpenings,
@@ -120,7 +121,8 @@ function worthKeeping(openings: readonly PastOpening[], startsMax: number): read
 }
 
 /**
- * The range of epochs that `epoch` is in. With `raft`, each forfeit starts a new range, and may drop committed entries.
+ * The index of the epoch range that contains `epoch`. With `raft`, an operator's `forfeit` of a lost partition starts a
+ * new range, and may drop committed entries.
  */
 const lifeOf = (epoch: Epoch): number => Math.floor(epoch / ELECTIONS_MAX);
 

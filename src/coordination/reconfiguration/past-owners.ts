@@ -3,20 +3,20 @@
  * run of a slave process, identified by its boot nonce.
  *
  *     ── epoch 5, start a1 ──┬── epoch 6, a1 ──── epoch 7, b2 ──►           the first history
- *                            └─ all are put back ──── epoch 6, a3 ──►       the second, which the journal knows
+ *                            └─ all are rolled back ─ epoch 6, a3 ──►       the second, which the journal knows
  *
- * Both histories use the same epochs, but never the same start, whose nonce is random. Every fence is journaled before anybody
- * adopts its result, and a grow keeps the owner. So every configuration of this history names a start that the journal knows as
- * the owner at about that epoch.
+ * Both histories use the same epochs, but never the same start, since nonces are random. Every change of owner (a
+ * fence) is recorded in the metadata log (journal) before it takes effect, and adding a replica keeps the owner. So in
+ * our own history, each configuration's owner is a start that the journal lists as an owner around that epoch.
  */
 import type { Epoch } from '../../common/ids.ts';
 import type { HeldPartition } from '../../common/message/control.ts';
 import type { Configuration } from '../../common/view.ts';
 
 export interface PastOwners {
-  /** The list has the owners of this epoch and all later ones. */
+  /** The epoch from which `list` is complete. */
   readonly since: Epoch;
-  /** The present owner is the last. */
+  /** The owners, ending with the current owner. */
   readonly list: readonly Tenure[];
 }
 
@@ -69,7 +69,8 @@ export function hasUnknownOwner({ epoch, ownerNonce }: Configuration, past: Past
 }
 
 /**
- * Whether the claim's last entry was written before an owner of this history began, although its epoch says otherwise.
+ * Whether a slave's last log entry is dated before one of our owners took over, but has that owner's epoch or a later
+ * one.
  */
 export const predatesOwner = ({ last }: HeldPartition, past: PastOwners | undefined): boolean =>
   last !== undefined && (past?.list ?? []).some(({ from, at }) => last.epoch >= from && last.stamp < at);

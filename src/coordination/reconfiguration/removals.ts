@@ -1,10 +1,11 @@
 /**
- * What the journal keeps of a partition's past, so that a *second history* is recognized when it returns (N6): its openings
- * (`past-openings.ts`), its owners (`past-owners.ts`), and here the members that fences have removed.
+ * A partition's recorded past, used to detect slaves whose history has diverged after a rollback to snapshots (N6). It
+ * consists of the log positions at which owners took over ("openings", `past-openings.ts`), the owners
+ * (`past-owners.ts`) and, in this file, the members that failovers ("fences") have removed.
  *
- * Within one history, a removed member cannot have a newer configuration than the remaining members knew, except from a
- * grow. This rule detects a second history even if its owner has not restarted, as when a virtual machine is resumed
- * with its memory.
+ * Within one history, a removed member cannot know a newer configuration than the remaining members did, unless that
+ * configuration only added a replica. This rule detects divergence even if the owner has not restarted, as when a
+ * virtual machine is resumed from a memory snapshot.
  */
 import type { Epoch, Partition, StoreId } from '../../common/ids.ts';
 import type { HeldPartition, LogEnd } from '../../common/message/control.ts';
@@ -19,14 +20,16 @@ export interface Removal {
   /** The epoch and the number of members of the newest configuration before the removal. */
   readonly known: Epoch;
   readonly size: number;
-  /** Where the best log ended. Written only by earlier versions, which recorded no openings for fences. */
+  /**
+   * The last sequence number of the log that the fence chose. Written only by older versions, in place of an opening.
+   */
   readonly endSeq?: number | undefined;
 }
 
 export interface Removals extends PastOpenings {
-  /** The list has every former member of this epoch or a later one. Earlier versions keep no list. */
+  /** The epoch from which `list` is complete. Older Piazza versions did not record removals. */
   readonly since: Epoch;
-  /** Oldest first. */
+  /** The removed members, oldest first. */
   readonly list: readonly Removal[];
   readonly owners?: PastOwners | undefined;
   /**
@@ -38,12 +41,12 @@ export interface Removals extends PastOpenings {
 export interface FenceOutcome {
   readonly partition: Partition;
   readonly asked: readonly Member[];
-  /** The newest configuration that the members who stay know. */
+  /** The newest configuration known to the remaining members. */
   readonly before: Configuration;
   readonly result: Configuration;
   /** Where the longest log of the remaining members ends. Undefined if each of them may have lost entries. */
   readonly endSeq: number | undefined;
-  /** Where the best log of the remaining members ends. All of them adopt that log (F4). */
+  /** The end of the most up-to-date log among the remaining members, which they all adopt (F4). */
   readonly best: LogEnd;
   /** The leader's wall clock. */
   readonly at: number;
@@ -118,7 +121,8 @@ export function removalsAfter(
 }
 
 /**
- * Whether a claim is of another history; false if unknown. The store must be no member, and not named by an intention.
+ * Whether the partition state that a store reports comes from a diverged history; false if unknown. Call this only for
+ * a store that is neither a member nor part of a pending membership change.
  */
 export function isOfOtherHistory(
   { configuration: theirs, committed = 0 }: HeldPartition,

@@ -1,15 +1,16 @@
 /**
- * `replicate()`: the planner. Whatever happens (a join, a leave, one death or several, a death during recovery, a
- * return) shows as a difference between the present configurations and the placement.
+ * `replicate()`: the planner. Every join, departure, death or return shows up as a difference between a partition's
+ * current members and its target placement. A *grow* adds a replica. A *fence* starts a new epoch, and can remove
+ * members or change the owner, which is listed first.
  *
  *     is:  {A B}   should be: {C A}      grow C ─► {A B C}      fence, reorder ─► {C A}
  *     is:  {A B}   A died               fence ─► {B}           grow D ─► {B D}
  *     is:  {A B}   both died            lost: wait until one returns. Never start empty, never guess.
  *
- * It returns the next *safe* step for each partition. It keeps no state of its own, so it can be called again at any
- * time. The director carries the steps out.
+ * The planner returns the next *safe* step for each partition. It is stateless, so it can be called again at any time.
+ * `director.ts` carries the steps out.
  *
- * A partition without its owner comes first, then missing replicas, then balance.
+ * Replacing a lost owner has priority over restoring missing replicas, which has priority over rebalancing.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import { traits } from '../../common/replication.ts';
@@ -30,7 +31,7 @@ import { isBlocking } from '../../common/message/health.ts';
 export function replicate(situation: Situation): readonly Step[] {
   const steps: Step[] = [];
   situation.view.configurations.forEach((configuration, index) => {
-    const partition = index as Partition; // An index of configurations is a partition.
+    const partition = index as Partition; // `configurations` is indexed by partition.
     const step = stepOf(situation, partition, configuration);
     if (step !== undefined) steps.push(step);
   });
@@ -68,7 +69,8 @@ function isOwnerNew({ view }: Situation, { members, ownerNonce }: Configuration)
 }
 
 /**
- * Live members that must be removed all the same, because they are unfit, sick or cut off from another. Never all of them.
+ * The live members to remove because they are out of sync, sick, or cut off from another member. Returns an empty list
+ * rather than all members.
  */
 function excluded(situation: Situation, partition: Partition, live: readonly Member[]): readonly SlaveId[] {
   const unfit = situation.unfit.get(partition);
@@ -152,8 +154,8 @@ function union(members: readonly Member[], more: readonly Member[]): readonly Me
 }
 
 /**
- * All members are alive. First the missing slaves are added, one grow after the other. When all are members, a fence
- * removes the surplus ones and puts the rest in order.
+ * Plans the next step towards the placement when all members are alive. Missing slaves are added first, one at a time.
+ * Then a fence removes surplus members and sets the owner.
  */
 function toward(
   situation: Situation,
@@ -179,8 +181,8 @@ function toward(
 }
 
 /**
- * The members of the configuration that ends a fence: those that answered and have all data, in the order of the
- * placement. Surplus members are removed only if all wanted ones are among them.
+ * Chooses the members after a fence, in placement order, from those that answered and have all data (`full`). Surplus
+ * members are removed only if all wanted slaves are available.
  */
 export function chooseMembers(
   full: readonly Member[],

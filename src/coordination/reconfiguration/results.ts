@@ -1,5 +1,6 @@
 /**
- * Writes intentions and results to the journal before anybody hears of them.
+ * Writes planned membership changes (intentions) and their results to the metadata log (journal) before any slave is
+ * told of them.
  *
  *     intention ─► durable ─► orders to the slaves                     (`journal`)
  *     result ─► durable ─► in the view, and announced                  (`conclude`)

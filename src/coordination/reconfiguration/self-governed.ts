@@ -1,13 +1,13 @@
 /**
- * The planner for partitions whose members elect their owner and change their list themselves (`--replication raft`).
+ * The planner for `--replication raft`, where a partition's members elect their owner and agree on membership changes.
  *
  *     is: {A B x}   x died, C should come       request: C comes, x goes
  *     is: {A B C}   D should hold it, not C     request: D comes   ─► {A B C D}   request: C goes ─► {A B D}
  *     is: {B A C}   A should own it             request: A leads
  *     is: {A x x}   no majority is alive        lost, until one of them returns
  *
- * A request changes one thing, and the next plan finds out what is still missing. A dead member stays in the list until
- * another slave can take its place: it costs nothing there, and if it returns soon, nothing has to be copied.
+ * Each request makes one change, and the next plan works out what remains. A dead member stays listed until another
+ * slave can replace it: it blocks no writes, and if it returns soon, nothing has to be copied.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { Newcomer, MembersRequest } from '../../common/message/control.ts';
@@ -52,7 +52,7 @@ interface Present {
 
 type Change = Pick<MembersRequest, 'comes' | 'goes' | 'leads'>;
 
-/** A sick owner gives way before anything else changes (U4). */
+/** Moves ownership from a sick owner to a healthier member. This takes priority over all other changes (U4). */
 function reliefFor(situation: Situation, partition: Partition, live: readonly Member[]): Change | undefined {
   const leads = sounderOf(situation, live, partition);
   return leads === undefined || situation.unfit.get(partition)?.has(leads) === true ? undefined : { leads };
@@ -75,7 +75,7 @@ function membersRequestFor(situation: Situation, partition: Partition, present: 
   if (!wanted.every(isHere)) return undefined;
   const [leads] = wanted;
   if (leads !== undefined && leads !== owner.slave) return { leads };
-  // This includes a slave that has returned with another store, and so can never act as that member again.
+  // Surplus members include a slave that has returned with a new store, since its old replica can never come back.
   const surplus = members.find(({ slave }) => situation.alive.has(slave) && !wanted.includes(slave));
   const goes = surplus ?? (members.length > listMax(situation, wanted) ? dead[0] : undefined);
   return goes && { goes };

@@ -1,4 +1,7 @@
-/** What the planner is given, and the steps that it can answer with. */
+/**
+ * The planner's input, and the steps that it returns. A *fence* starts a partition's new epoch, to remove members or
+ * change the owner. A *grow* copies the partition to a new replica, the *learner*, and then makes that a member.
+ */
 import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
 import type { MembersRequest } from '../../common/message/control.ts';
 import type { Member, View } from '../../common/view.ts';
@@ -26,7 +29,7 @@ export type Intention =
     };
 
 export type Step =
-  /** The first configuration of a partition, which was never written to. */
+  /** Assigns the first members of a new, empty partition. */
   | { readonly kind: 'found'; readonly partition: Partition; readonly members: readonly Member[] }
   | {
       readonly kind: 'fence';
@@ -44,7 +47,7 @@ export type Step =
       readonly learner: Member;
       readonly urgency: 'heal' | 'balance';
     }
-  /** The grow has no purpose any more. The owner is asked to drop it, or to say that it has already adopted it. */
+  /** Cancels a grow that is no longer needed. If the learner is a member already, the owner reports that instead. */
   | { readonly kind: 'drop-grow'; readonly partition: Partition; readonly epoch: Epoch }
   /** With `raft`: a request to the owner to change the partition's members or owner. */
   | {
@@ -66,8 +69,8 @@ export interface Situation {
   /** Partitions whose intention is being carried out. Other intentions are from before the last restart. */
   readonly underWay: ReadonlySet<Partition>;
   /**
-   * For each live slave, the peers that it cannot reach and that take priority: it leaves the partitions shared with
-   * them.
+   * Broken links between slaves. Maps the slave that must leave their shared partitions to the peers that it cannot
+   * reach.
    */
   readonly cut: ReadonlyMap<SlaveId, ReadonlySet<SlaveId>>;
   /** Members that cannot be brought in sync, or whose machine restarted under `--durability os` (I4). */
@@ -89,7 +92,7 @@ export function memberOf({ view, alive }: Situation, slave: SlaveId): Member | u
   return record !== undefined && alive.has(slave) ? { slave, store: record.store } : undefined;
 }
 
-/** Whether a member is alive, with the store that the configuration names. With another store it is a stranger (N3). */
+/** Whether a member is alive with the same store. A slave with a new store does not count as that member (N3). */
 export const isLive = ({ view, alive }: Situation, { slave, store }: Member): boolean =>
   alive.has(slave) && view.slaves.get(slave)?.store === store;
 

@@ -1,11 +1,11 @@
 /**
- * The target: which slaves should hold which partition now.
+ * The target: which slaves should hold each partition now. It is the ring's placement, with temporary adjustments.
  *
- *     slaves on the ring ─► placement ─┬─► hand-back graces ───────────┬─► without slaves that step down ─► target
- *                                      └─► one partition: who has it ──┘
+ *     slaves on the ring ─► placement ─┬─► returned slaves own later ──┬─► without slaves that step down ─► target
+ *                                      └─► one partition: keep members ┘
  *
- * Most changes of the view do not concern the ring. So ring and placement are kept: a join or a leave costs only what it
- * changes, and a suspicion costs nothing.
+ * Most cluster changes do not affect the ring, so the ring and the placement are cached. A join or departure updates
+ * the ring incrementally, and a slave that only becomes suspect causes no new placement.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import { isFounded } from '../../common/view.ts';
@@ -42,8 +42,8 @@ export function retarget(state: State): void {
 }
 
 /**
- * Ends all rejoin graces if a partition has too few live members for writes, so that dead slaves are replaced at once
- * (F9).
+ * Ends the grace periods in which dead slaves may rejoin, if a partition has too few live members for writes. The dead
+ * slaves are then replaced at once (F9).
  */
 function giveUpDead(state: State): void {
   const { membersMin } = settingsOf(state);

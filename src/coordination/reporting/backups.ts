@@ -1,4 +1,4 @@
-/** When the last backup finished, and how far the archive reaches. Only operators need that. */
+/** Records the time of the last backup, and the progress of continuous archiving. Both are only shown to operators. */
 import type { ArchiveGap, ArchiveReport, ArchiveStatus } from '../../common/message/archive.ts';
 import { durationText } from '../../common/text/amounts.ts';
 import { archiveChange, backupChange } from '../journal.ts';
@@ -7,7 +7,10 @@ import { note, type State } from '../state.ts';
 /** Archivers report every few seconds. Only the first report in each period of this length is journaled. */
 const JOURNAL_MS = 60_000;
 
-/** One archiver's gap is ignored if another archiver is `COVERED_MS` further ahead, and within `FRESH_MS` of now. */
+/**
+ * A gap that one archiver reports is ignored if another archiver covers it: that archiver must be more than
+ * `COVERED_MS` further ahead, and less than `FRESH_MS` behind the present.
+ */
 const COVERED_MS = 5_000;
 const FRESH_MS = 20_000;
 
@@ -19,7 +22,7 @@ export function noteBackup(state: State): undefined {
   return undefined;
 }
 
-/** Without a report, the archive is forgotten. */
+/** Records an archiver's progress report. An undefined `report` clears the archive's status. */
 export function noteArchive(state: State, report: ArchiveReport | undefined): undefined {
   const before = state.archive;
   const archive = report && merged(before, report, Math.floor(state.wall));

@@ -1,5 +1,5 @@
 /**
- * Tells operators of applications that need all their keys in one partition.
+ * Logs CROSSSLOT errors as events, to tell operators that an application needs all its keys in one partition.
  *
  * Any client can cause this event, so it is rate-limited to keep it from flooding the event log. The limit counts the
  * events in that log, and so also holds across changes of leader.

@@ -3,9 +3,8 @@
  *
  *     added ─► with a commit of the journal ─► durable: shown
  *
- * An event is written with the next commit of the journal, at the latest with the next tick, so it costs no wait of its
- * own. Only durable events are shown. Otherwise a crash could give the number of an event that somebody has seen to
- * another one. What deserves an event is decided elsewhere.
+ * An event is written with the next commit of the metadata log (journal), or on the next tick, so it delays nothing.
+ * Only durable events are shown. Otherwise an event number that an operator has seen could be reused after a crash.
  *
  * Invariants
  *   1. Numbers go up by one, also across restarts of the coordination server.
@@ -22,11 +21,11 @@ export const EVENTS_MAX = 1_000;
 export interface Chronicle {
   /** The newest events, oldest first. */
   readonly events: ClusterEvent[];
-  /** The last number given out. */
+  /** The number of the newest event. */
   last: number;
-  /** The last number handed to the journal. */
+  /** The number of the last event passed to the journal. */
   journaled: number;
-  /** The last number that is durable. */
+  /** The number of the last durable event. */
   durable: number;
 }
 
@@ -43,7 +42,7 @@ export function add(chronicle: Chronicle, event: Omit<ClusterEvent, 'number'>): 
 
 export const isBehind = ({ last, journaled }: Chronicle): boolean => journaled < last;
 
-/** The changes that bring the journal up to date. From now on they count as handed over. */
+/** The journal changes that write the new events and delete the oldest. Also advances `journaled`. */
 export function changesOf(chronicle: Chronicle): readonly Change[] {
   const { events, journaled, last } = chronicle;
   const fresh = events.filter(({ number }) => number > journaled);

@@ -1,8 +1,8 @@
 /**
- * The machines of a cluster: which coordination servers and slaves are lost together.
+ * Groups coordination servers and slaves into machines: sets of processes that fail together.
  *
- *     piazza-server         its coordination server and the slave beside it, also if several share a host
- *     separate programs     all that connect from one address; if a piazza-server runs there, they are lost with it
+ *     piazza-server         each process is one machine, even if several share a host
+ *     separate programs     grouped by source address, together with a piazza-server at that address
  */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import type { List } from '../../common/journal/votes.ts';
@@ -14,11 +14,11 @@ import type { View } from '../../common/view.ts';
 export interface Contact {
   /** Identifies the machine: all programs at one address have the same value. */
   readonly host: string;
-  /** The store id with which the process votes on the journal, or could. */
+  /** The process's id as a voter (replica) of the metadata log, whether or not it currently has a vote. */
   readonly voter: StoreId | undefined;
-  /** Whether the program is connected, and has answered if it was asked. */
+  /** Whether the process is connected and, if a liveness check was sent, has answered it. */
   readonly isHeard: boolean;
-  /** Whether the process has stored every change of the journal. */
+  /** Whether the process has stored every change of the metadata log. */
   readonly isUpToDate: boolean;
   readonly usage?: Usage | undefined;
 }
@@ -31,9 +31,9 @@ export interface ServerContact extends Contact, ServerStatus {
 export interface Contacts {
   /** All coordination servers, also those that are down. */
   readonly servers: readonly ServerContact[];
-  /** All slaves of the view. */
+  /** All slaves in the cluster, including dead slaves. */
   readonly slaves: ReadonlyMap<SlaveId, Contact>;
-  /** Who has votes on the journal. */
+  /** The voters of the metadata log: one list, or two during a membership change. */
   readonly lists: readonly List[];
 }
 
@@ -83,8 +83,8 @@ export function machinesOf(view: View, { servers, slaves }: Contacts): readonly 
 }
 
 /**
- * The client address, as `--servers` lists it, of a `piazza-server` whose slave is not in the view. Its ports are
- * assumed to be as far apart as those of the machine `other`.
+ * Guesses the client address of a `piazza-server` whose slave is unknown. The offset between its client port and its
+ * peer port is assumed to be the same as on the machine `other`.
  */
 function clientAddressOf({ address }: ServerContact, other: Machine | undefined): string | undefined {
   const sibling = other?.servers[0];
@@ -95,13 +95,13 @@ function clientAddressOf({ address }: ServerContact, other: Machine | undefined)
 
 const portIn = (address: string): number => Number(/\d+$/.exec(address)?.[0]);
 
-/** The zones that a machine's programs name: one at most, unless somebody has made a mistake. */
+/** The zones configured for a machine's processes. More than one zone is a misconfiguration. */
 export function zonesAt(view: View, { servers, slaves }: Machine): readonly string[] {
   const programs = [...servers, ...slaves.map((slave) => view.slaves.get(slave))];
   return [...new Set(programs.flatMap((program) => program?.zone ?? []))].sort(compareNames);
 }
 
-/** What is lost together: a machine, or all machines of a zone. */
+/** Processes that fail together: those of one machine, or of one zone. */
 export interface FailureDomain extends Pick<Machine, 'servers' | 'slaves'> {
   /** The name in messages for operators. */
   readonly name: string;
@@ -113,7 +113,7 @@ export const domainOf = ({ address, servers, slaves }: Machine): FailureDomain =
   slaves,
 });
 
-/** A machine without a zone is a zone by itself. */
+/** Groups machines by zone. Each machine without a zone counts as a zone of its own. */
 export function zoneDomainsOf(view: View, machines: readonly Machine[]): readonly FailureDomain[] {
   const domains = new Map<string, FailureDomain>();
   for (const machine of machines) {

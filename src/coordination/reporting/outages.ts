@@ -1,10 +1,10 @@
 /**
  * Which partitions are closed to clients, and since when, as far as the coordination server can know.
  *
- *     founded, fenced, lost, or its owner is dead ─► closed ─► its owner reports that it is open
+ *     new, changing members, lost, or its owner is dead ─► closed ─► its owner reports that it is open
  *
- * A closed partition takes no writes. If its owner had opened it before and is alive, it goes on answering reads until
- * another slave is the owner (P7). Otherwise nobody answers them.
+ * A closed partition accepts no writes. If its owner was serving before and is still alive, that owner keeps answering
+ * reads until another slave takes over (P7). Otherwise reads are unavailable too.
  *
  * After a restart of the coordination server a partition counts as open until something closes it, since slaves go on
  * serving without the server.
@@ -24,7 +24,7 @@ export function close(state: State, partition: Partition, since: Instant = state
 /** Closes all partitions that a dead slave owned. `since` is when it was last heard. */
 export function closeAllOf(state: State, owner: SlaveId, since: Instant): void {
   state.view.configurations.forEach(({ members }, index) => {
-    if (members[0]?.slave === owner) close(state, index as Partition, since); // An index is a partition.
+    if (members[0]?.slave === owner) close(state, index as Partition, since); // Indexed by partition.
   });
 }
 

@@ -38,7 +38,7 @@ export function pictureOf(state: State, at: number): Picture {
     settings: { partitions, replicas, replication, heartbeatMs, windowMs, promiseMs },
     head: headOf(state),
     slaves: [...state.view.slaves.values()].map((record) => slaveOf(state, record, at)),
-    rows: state.view.configurations.map((_, partition) => rowAt(state, partition as Partition)), // An index is a partition.
+    rows: state.view.configurations.map((_, partition) => rowAt(state, partition as Partition)), // Index = partition.
     events: eventsSince(state.chronicle, 0).slice(-EVENTS_SHOWN),
   };
 }
@@ -73,7 +73,7 @@ function slaveOf(state: State, record: SlaveRecord, at: number): PictureSlave {
   };
 }
 
-/** How long a slave that has returned must still wait for the partitions that it will own again; 0 if it has them. */
+/** How long until a returned slave gets back ownership of its partitions; 0 if it is not waiting for any. */
 function waitsForMs({ grace, now, placement, target }: State, slave: SlaveId): number {
   const leftMs = (grace.returned.get(slave) ?? now) - now;
   const lacks = (): boolean =>
@@ -109,7 +109,7 @@ function learnerOf({ intentions, membersRequests }: State, partition: Partition)
     : membersRequests.get(partition)?.membersRequest.comes?.slave;
 }
 
-/** What a row was made from. */
+/** A partition's row at the last poll, with the inputs from which it was rendered. */
 interface SeenRow {
   readonly configuration: Configuration;
   readonly phase: Phase;

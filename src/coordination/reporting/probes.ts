@@ -1,13 +1,13 @@
 /**
- * What the leader answers to `/readyz` and `/safez`: the reason why not, or undefined.
+ * Decides the health checks `/readyz` and `/safez` on the leader. Each returns why it fails, or undefined on success.
  *
  *     ready   the machine answers commands
- *     safe    it holds all that it should, and the cluster would go on with every key if any one machine were lost
+ *     safe    the machine has all its replicas, and every key would stay available if any one machine failed
  *
  * The status also says whether it is safe to lose a zone. No probe depends on that (Z5).
  *
- * Only processes that are heard count as replicas and votes. The caller (`io/probes.ts`) decides how fresh that
- * knowledge is.
+ * Only responsive processes count as replicas and voters. The caller (`io/probes.ts`) decides how recently they must
+ * have responded.
  */
 import { isLoading } from '../../common/dump-load.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
@@ -62,8 +62,9 @@ export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): P
 }
 
 /**
- * A machine with a blocking sickness is not ready: its clients' commands may not reach the owner, and no other machine
- * may be stopped meanwhile. It stays ready if no machine is sound, since clients then need it.
+ * A machine whose health problem blocks writes is not ready: its clients' commands may not reach the owner, and no
+ * other machine should be stopped meanwhile. If all machines have such problems they stay ready, since clients have no
+ * choice.
  */
 function whyCutOff({ view }: State, slave: SlaveId): Phrase | undefined {
   const sick = view.slaves.get(slave)?.sick;
@@ -143,7 +144,7 @@ const whySick = ({ view }: State): Phrase | undefined =>
     sick === undefined || stage === 'dead' ? undefined : sicknessPhrase(namedSlave(id), sick),
   );
 
-/** Names a process that is just coming or going, while the cluster has not reacted yet. */
+/** Names a process that is starting, stopping or unreachable, before the cluster has reacted to that. */
 function whyInDoubt(state: State, contacts: Contacts): Phrase | undefined {
   const running = contacts.servers.filter((server) => server.state !== 'down');
   const alive = [...state.view.slaves.keys()].filter((slave) => isAlive(state, slave));
@@ -277,8 +278,8 @@ function lackOfLeader({ servers, slaves, lists }: Contacts, lost: FailureDomain)
 }
 
 /**
- * Lists the processes that are down, as the likely cause of a failed probe. Names that `worded` renders alike appear
- * once.
+ * Lists the processes that are down, as the likely cause of a failed probe. `worded` formats each name, and duplicate
+ * names are dropped.
  */
 export function downText({ view }: State, { servers }: Contacts, worded = ringText): string {
   const down = [
@@ -299,7 +300,7 @@ const downPhrase = (state: State, contacts: Contacts): Phrase => variants(downTe
 
 /** The live members that have all data of the partition at this index of the configurations. */
 function holdersOf(state: State, { members }: Configuration, index: number): readonly SlaveId[] {
-  const unfit = state.unfit.get(index as Partition); // An index of configurations is a partition.
+  const unfit = state.unfit.get(index as Partition); // `configurations` is indexed by partition.
   return members.flatMap((member) =>
     isAwaited(state, member) && !unfit?.has(member.slave) ? [member.slave] : [],
   );
@@ -307,7 +308,7 @@ function holdersOf(state: State, { members }: Configuration, index: number): rea
 
 /** Whether the partition is serving. It is not if its owner has restarted, even if no fence has been planned yet. */
 function isOpen(state: State, { members: [owner], ownerNonce }: Configuration, index: number): boolean {
-  const partition = index as Partition; // An index of configurations is a partition.
+  const partition = index as Partition; // `configurations` is indexed by partition.
   const isSameStart = owner !== undefined && state.sessions.get(owner.slave)?.nonce === ownerNonce;
   return isSameStart && state.serving.has(partition) && !state.closed.has(partition);
 }

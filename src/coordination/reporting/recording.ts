@@ -1,11 +1,11 @@
 /**
- * The last minutes of the cluster, as the messages that the dashboard was sent or would have been sent.
+ * Records the last minutes of dashboard updates for replay, even while no dashboard is open.
  *
  *     picture change change … │ picture change … │ picture change …
  *     ◄─ a minute or less ──► │                  │ ◄─ the present ─
  *
- * Each part begins with a whole picture, so the oldest one can be dropped when it is too old or all are too large. The
- * messages are kept as JSON, as they are sent.
+ * Each part begins with a full snapshot (a picture), so the oldest part can be dropped when it is too old or the
+ * recording is too large. Messages are stored as the JSON that is sent.
  */
 import type { Moment } from '../../status/picture.ts';
 
@@ -67,7 +67,7 @@ export class Recording {
     return `[${this.#parts.flatMap(({ messages }) => messages.map((one) => one[edition])).join(',\n')}]`;
   }
 
-  /** The present part is always kept. */
+  /** Whether the oldest part should be dropped. The current part is always kept. */
   #isTooLong(now: number): boolean {
     const [first, second] = this.#parts;
     if (first === undefined || second === undefined) return false;

@@ -1,14 +1,14 @@
 /**
- * The sum of a number that each slave counts and reports, such as the bytes that it has copied, and how fast it grows.
+ * Sums a counter that each slave reports, such as bytes copied, and computes its rate.
  *
- * Each slave counts from its own start, so the differences between its reports are added up. The sums are only shown to
- * people, and a restart of the coordination server forgets them.
+ * A slave's counter resets when the slave restarts, so the differences between its reports are added up. The sums are
+ * for display only, and are lost when the coordination server restarts.
  */
 import type { Instant } from '../../common/time.ts';
 
-/** Long enough to even out the reports of all slaves, short enough to notice a change. */
+/** The window for the rate: long enough to smooth out the slaves' reports, and short enough to show changes. */
 const MEASURED_MS = 3_000;
-/** The least time between two samples. It limits their number. */
+/** The minimum time between two samples, which limits how many are kept. */
 const SAMPLED_EVERY_MS = 250;
 
 interface Sample {

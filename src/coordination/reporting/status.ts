@@ -47,7 +47,7 @@ const MEANING: Readonly<Record<ClusterState, string>> = {
   unavailable: 'some partitions have no live, complete replica',
 };
 
-/** The text of the event for a change of state. It will be read later, so it says what began at that moment. */
+/** The event text for a change of the cluster's health. It describes the situation at the time of the change. */
 export function newsOf({ closed, view }: State, state: ClusterState): string {
   if (state !== 'healing' || closed.size === 0) return MEANING[state];
   return `${closed.size} of ${view.settings.partitions} partitions take no writes for now`;
@@ -69,8 +69,8 @@ export function healthOf(state: State): ClusterState {
 }
 
 /**
- * The members that count. Where a majority is enough, a dead member stays in the list until another slave takes its
- * place.
+ * The members that count as replicas. With quorum replication this omits dead members, which stay listed until they are
+ * replaced.
  */
 export function present(state: State, { members }: Configuration): readonly Member[] {
   if (!traitsOf(state).isMajorityEnough) return members;
@@ -89,7 +89,7 @@ function healingPartitions(state: State): number {
   const { view, target, intentions, serving, closed, unfit } = state;
   let count = 0;
   view.configurations.forEach((configuration, index) => {
-    const partition = index as Partition; // An index of configurations is a partition.
+    const partition = index as Partition; // `configurations` is indexed by partition.
     const isSettled =
       isAsWanted(present(state, configuration), target[index] ?? []) && !intentions.has(partition);
     const isBehind = traitsOf(state).isMajorityEnough && unfit.has(partition);
@@ -148,7 +148,7 @@ export function statusOf(state: State): Status {
   };
 }
 
-/** How many partitions are closed to clients, and for how long the first of them has been. */
+/** How many partitions are unavailable or read-only, and the duration of the longest such outage. */
 export function waitingOf(state: State): Waiting {
   let readOnly = 0;
   let longestMs = 0;
@@ -209,7 +209,8 @@ function heldOf({ slaves, configurations }: View): ReadonlyMap<SlaveId, Held> {
 }
 
 /**
- * The total number of keys. Undefined unless the reports fit the view, or a partition would be missed or counted twice.
+ * The total number of keys. Undefined if the slaves' reports do not match the current ownership, since a partition
+ * could then be missed or counted twice.
  */
 function keysOf({ view, sessions }: State, held: ReadonlyMap<SlaveId, Held>): number | undefined {
   let keys = 0;

@@ -1,11 +1,10 @@
 /**
- * Combines events that come by the dozen into one: partitions that fail over, are handed over, or are copied.
+ * Aggregates bursts of per-partition events (failovers, transfers and copies) into one event each, called a sum.
  *
  *     fenced 1, fenced 3, fenced 85 ── quiet for a moment ──► "89 partitions are failing over …"
- *     a first grow to s3 ─► "being copied to s3" ── many more ── none for a moment ──► "57 partitions copied to s3 …"
+ *     a first copy to s3 ─► "being copied to s3" ── many more ── none for a moment ──► "57 partitions copied to s3 …"
  *
- * If a sum never falls quiet, it is reported from time to time all the same. Sums are kept in memory only: they are for
- * people, and nothing depends on them.
+ * A sum that keeps growing is still reported periodically. Sums are only informational, so they are kept in memory.
  */
 import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
 import { unreachable } from '../../common/invariant.ts';
@@ -55,7 +54,7 @@ export const sumFenced = (state: State, partitions: number, epoch: Epoch): void 
 export const sumNotCopied = (state: State, slave: SlaveId, why: string): void =>
   addTo(state, { kind: 'not-copied', slave, why });
 
-/** Counts ordered grows. The first one to a learner is reported at once. */
+/** Records that copies to these slaves (learners) have started. The first copy to each slave is reported at once. */
 export function sumCopying(state: State, learners: readonly Member[]): void {
   const { copying } = state.sums;
   for (const { slave } of learners) {
@@ -91,8 +90,8 @@ export function sumResults(state: State, results: ReadonlyMap<Partition, Configu
 }
 
 /**
- * If the previous owner answered the fence, the partition was handed over. If not, it failed over. Where there are no
- * fences, what counts is whether it is alive.
+ * Whether the previous owner took part in the change of owner, which makes it a transfer rather than a failover. The
+ * owner must have answered the fence or, with `raft`, be alive.
  */
 const hasAnswered = (state: State, partition: Partition, slave: SlaveId): boolean =>
   traitsOf(state).isSelfGoverned
@@ -111,7 +110,7 @@ export function tellSums(state: State, isSettled: boolean): void {
   if (copying.size === 0) return;
   const learning = learnersOf(state);
   for (const [slave, episode] of copying) {
-    // Grows follow one another, and there may be a wait for the next plan in between.
+    // Wait a moment before reporting, since the next copy to this slave may start with the next plan.
     if (learning.has(slave) || (!isSettled && now - episode.lastAt < QUIET_MS)) continue;
     copying.delete(slave);
     const tookMs = episode.lastAt - episode.since;

@@ -11,13 +11,13 @@ export interface Sum {
   partitions: number;
   /** The slaves concerned, with the number of partitions for each. */
   readonly bySlave: Map<SlaveId, number>;
-  /** The newest reason, if there is one. */
+  /** The detail of the latest event: why a copy failed, or the epoch of a failover. Otherwise empty. */
   why: string;
-  /** The owner that the first partition had before. */
+  /** The previous owner of the first partition that was counted. */
   previousOwner?: SlaveId | undefined;
 }
 
-/** What has been copied to one learner, from its first grow until no more follow. */
+/** One uninterrupted series of partition copies to a slave. */
 export interface Copying {
   readonly since: Instant;
   lastAt: Instant;

@@ -1,4 +1,4 @@
-/** The figures of the dashboard's charts, from what processes have reported of late. */
+/** Computes the values for the dashboard's charts from the processes' recent usage reports. */
 import { ROUTINE } from '../../status/diagnosis/client-errors.ts';
 import { BOUNDS_MS } from '../../common/histogram.ts';
 import type { Status } from '../../common/message/admin.ts';

@@ -28,7 +28,7 @@ export class Usages {
     this.#heard.delete(link);
   }
 
-  /** Undefined if nothing has come lately. */
+  /** The latest usage reported on this link, or undefined if there is no recent report. */
   of(link: LinkId, now: Instant): Usage | undefined {
     const heard = this.#heard.get(link);
     if (heard === undefined || now > after(heard.at, USAGE_AGE_MS_MAX)) return undefined;

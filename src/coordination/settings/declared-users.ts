@@ -1,6 +1,7 @@
 /**
- * Decides when the users declared by the servers' configurations take effect (S4, S5). In this folder, a
- * *configuration* is a server's config files and options, not a partition's members.
+ * Decides when the ACL users in the servers' configurations take effect (S4, S5). Here a *configuration* is a server's
+ * config files and options. Each server *declares* its configured users to the leader, which records them in
+ * `Declarers`.
  *
  *     a server has started, or its configuration has changed
  *       ├─ no runtime change, or all servers have the same edit ───► the configurations, merged
@@ -39,8 +40,8 @@ export function settled({ all, declarers }: Declared, declarations: Declarations
   if (news.length === 0 && !isReworded(before, seen)) return undefined;
   const withRetired = { ...seen, retired: retiredAfter(before, seen, declarations) };
   const after = { ...withRetired, outvoted: outvotedAfter(before, withRetired, declarations) };
-  // A leader of an earlier version keeps no record, so with such a server present, any difference may be a runtime
-  // change.
+  // Older Piazza versions do not record declarations. While such a server is connected, users that differ from the
+  // config files may come from a runtime change, so they are kept.
   if (declarers === undefined && (declarations.hasEarlier === true || after.configurations.length === 0)) {
     const users = closed(all, after);
     return users === all ? undefined : { all: users, declarers };
@@ -73,8 +74,8 @@ export const fullTextOf = (declared: DeclaredUsers): string =>
   (declared.kind === 'set' ? declared.words : fullLinesOf(declared)).join('\n');
 
 /**
- * Whether the config files differ only in rules without effect. That does not count as a change, but ACL LOAD needs
- * those rules.
+ * Whether a config file has changed only in ACL rules that have no effect. The users stay the same, but the new text
+ * must be recorded for ACL LOAD.
  */
 const isReworded = (before: Declarers, after: Declarers): boolean =>
   after.configurations.some(({ digest, declared }) => {
@@ -152,8 +153,9 @@ function closed(inForce: Users, declarers: Declarers): Users {
 }
 
 /**
- * A password is retired when a server drops it, and only an absent minority still has it. So dead servers neither keep
- * an old password valid, nor bring it back. It counts again when a server adds it.
+ * The passwords to ignore ("retired") because a server has removed them, and only an absent minority of servers still
+ * declares them. This stops dead servers from keeping an old password valid, or bringing it back. A password is valid
+ * again once a server adds it.
  */
 function retiredAfter(
   before: Declarers,
@@ -175,8 +177,9 @@ function retiredAfter(
 }
 
 /**
- * The names of the users that count as defined by config files. While some servers declare full user lines and others
- * only a password, only `default` is added, since those lines may have narrowed its rights.
+ * The names of the users that count as defined by config files. If some servers declare full ACL lines and others only
+ * a password, no name but `default` is added to the list. `default` is added because those lines may have restricted
+ * its rights.
  */
 function namedAfter(all: Users, declarers: Declarers): readonly string[] {
   const kinds = new Set(declarers.configurations.map(({ declared }) => declared.kind));

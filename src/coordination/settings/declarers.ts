@@ -1,4 +1,7 @@
-/** The users that each coordination server's config files declare, and the record of that in the metadata log (S4). */
+/**
+ * Tracks which ACL users each coordination server's config files define (its *declaration*), as stored in the metadata
+ * log (S4).
+ */
 import type { StoreId } from '../../common/ids.ts';
 import type { UsersStatus } from '../../common/message/admin.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
@@ -14,14 +17,16 @@ interface Declarer {
 
 export interface Declaration extends Declarer {
   readonly declared: DeclaredUsers | undefined;
-  /** Whether the server's file merely records the users in force, which is no request to change anything. */
+  /**
+   * Whether the server's file was only updated to match the current users, as by ACL SAVE, and so requests no change.
+   */
   readonly isAdopted?: boolean | undefined;
 }
 
 export interface Declarations {
   /** The declarations of the servers that can be reached. */
   readonly present: readonly Declaration[];
-  /** The number of servers in the list. */
+  /** The number of configured coordination servers. */
   readonly listed: number;
   /** Whether a server of an earlier version is connected. Such servers send no declaration. */
   readonly hasEarlier?: boolean;
@@ -51,10 +56,7 @@ export interface Declarers {
   readonly named: readonly string[];
   /** Passwords that were replaced while a server that still has them was away. */
   readonly retired: readonly string[];
-  /**
-   * Passwords that only a minority of the servers has saved, and that do not count. Earlier versions leave the field
-   * out.
-   */
+  /** Passwords that are ignored because only a minority of servers has saved them. Older versions omit this field. */
   readonly outvoted?: readonly string[];
   /** The digests of the declarations at the time of the last runtime change. */
   readonly overridden: readonly string[];

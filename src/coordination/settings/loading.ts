@@ -7,8 +7,8 @@ import type { State } from '../state.ts';
 import { publish, sharedOf } from './shared-record.ts';
 
 /**
- * Reserves a new cluster for loading a dump, as soon as a slave that expects to load one registers. That machine's own
- * request would arrive only after the cluster is founded, when clients of other machines may already have written.
+ * Reserves a new cluster for loading a dump, as soon as a slave with a dump registers. Waiting for that slave's load
+ * request would be too late: it arrives after the cluster is created, when clients may already have written elsewhere.
  */
 export function claimForDump(state: State, { slave, expectsDump }: Registration): void {
   if (expectsDump !== true || isFounded(state.view) || state.users.dump !== undefined) return;

@@ -37,13 +37,15 @@ function partOf(edit: MaxmemoryEdit, isMeant: (name: keyof Maxmemory) => boolean
   return bytes === undefined && policy === undefined ? undefined : { ...edit, bytes, policy };
 }
 
-/** The options that differ from `settled`, which is undefined if their earlier values are not known. */
+/**
+ * The options that were edited since they were last applied (`settled`). If `settled` is unknown, all count as edited.
+ */
 export const editOf = (options: Maxmemory, settled: SettledOptions | undefined): MaxmemoryEdit | undefined =>
   partOf({ ...options, writtenAt: settled?.writtenAt }, (name) => options[name] !== settled?.options[name]);
 
 /**
- * Drops from an edit the options that have changed since `first`, their value at the server's start: the later change
- * wins.
+ * The part of an edit that still applies. An option is dropped if the cluster's value has changed since this server
+ * started (from `first` to `inForce`), because the later change wins.
  */
 export const editLeft = (
   edit: MaxmemoryEdit,
@@ -52,15 +54,17 @@ export const editLeft = (
 ): MaxmemoryEdit | undefined => partOf(edit, (name) => first[name] === inForce[name]);
 
 /**
- * Whether this edit was already applied: some server has requested the same value since this file's last CONFIG
- * REWRITE.
+ * Whether the edit of this option was already applied, because some server has requested the same value since the
+ * edited config file was last written by CONFIG REWRITE.
  */
 const hasCounted = (name: keyof Maxmemory, edit: MaxmemoryEdit, asked: AskedMaxmemory): boolean =>
   edit[name] === asked[name] && (asked.askedAt?.[name] ?? 0) > (edit.writtenAt ?? -1);
 
 type Bounded = Pick<UsersRecord, 'maxmemory' | 'maxmemoryOptions'>;
 
-/** The fields of record `version` after an edit. Undefined if all of the edit was applied before. */
+/**
+ * The `maxmemory` fields after an edit, for the settings record `version`. Undefined if the edit was already applied.
+ */
 function afterEdit(before: Bounded | undefined, edit: MaxmemoryEdit, version: number): Bounded | undefined {
   const asked: AskedMaxmemory = before?.maxmemoryOptions ?? NO_MAXMEMORY;
   const change = partOf(edit, (name) => !hasCounted(name, edit, asked));
@@ -82,7 +86,7 @@ export function withEdit(state: State, shared: Shared, edit: MaxmemoryEdit): Sha
   return { ...shared, ...changed };
 }
 
-/** The record with which a server begins to lead. */
+/** Applies this server's own edit to the settings record, when the server becomes the leader. */
 export function withMaxmemoryOptions(
   record: UsersRecord | undefined,
   edit: MaxmemoryEdit,
@@ -92,7 +96,7 @@ export function withMaxmemoryOptions(
   return changed === undefined ? record : { lines: linesOf(openUsers), ...record, version, ...changed };
 }
 
-/** The options, with the nearest policy that all servers of a cluster at this feature version can read. */
+/** Replaces an LRM policy with the matching LRU policy if the cluster's feature version does not support LRM yet. */
 export function optionsAt(
   level: number,
   options: MaxmemoryEdit,

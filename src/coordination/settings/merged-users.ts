@@ -48,7 +48,8 @@ export function usersBy(
 }
 
 /**
- * The users when no config file declares any. `default` stays as it is; if it cannot run ACL SETUSER, all users stay.
+ * The users once no config file declares any. `default` is kept unchanged, along with the users in `left`. If `default`
+ * cannot run ACL SETUSER, no user is deleted, so that operators are not locked out.
  */
 function withoutLines(inForce: Users, left: Users): Users {
   const user = inForce.get(DEFAULT_USER);

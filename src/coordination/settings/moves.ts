@@ -5,7 +5,10 @@ import type { State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';
 import { tooEarly } from './too-early.ts';
 
-/** A step that is repeated is journaled and confirmed again: the first time may have ended without confirmation. */
+/**
+ * Applies one step of a move. A repeated step is stored and sent to all servers again, since some may not have
+ * confirmed the first attempt.
+ */
 export function withMove({ view }: State, shared: Shared, change: MoveChange): Shared | string {
   if (!versionHas(featureVersionOf(view), 'moves')) return tooEarly('a move needs');
   const move = moveAfter(shared.move, change);

@@ -2,8 +2,8 @@
  * Runs admin commands that change a cluster-wide setting. Each is answered when its change is in force everywhere (S1,
  * L9).
  *
- *     order ─► the change is durable ─► sent to the gateway here, and to all slaves ─► all have heard ─► answered
- *                                                                                      └─► 2 s ─► it names the others
+ *     command ─► the change is durable ─► sent to our gateway and to all slaves ─────► all confirm ─► OK
+ *                                                                                      └─► 2 s ─► error, with names
  */
 import { after } from '../../common/time.ts';
 import type { SlaveId } from '../../common/ids.ts';

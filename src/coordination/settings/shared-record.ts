@@ -1,7 +1,8 @@
 /**
- * Users, libraries of functions, `maxmemory` and the stages of a dump and of a move are one record with one version, which is
- * called `users` on the wire and on disk. A slave that is not heard goes by the old record until it registers again, or is
- * declared dead and stops serving.
+ * Stores and distributes the cluster-wide settings: ACL users, function libraries, `maxmemory`, and the progress of
+ * loading a dump or migrating data. They form one versioned record, called `users` on the wire and on disk.
+ *
+ * An unreachable slave keeps using the old record until it registers again, or is declared dead and stops serving.
  */
 import { linesOf } from '../../redis/users/users.ts';
 import type { SlaveId } from '../../common/ids.ts';
@@ -20,10 +21,10 @@ export const sharedOf = ({
   move,
 });
 
-/** `then` is called when the change is durable, and has been sent. */
+/** Writes changed settings to the metadata log. Once they are durable, sends them to all slaves, and calls `then`. */
 export function publish(state: State, changed: Shared, then?: (record: UsersRecord) => void): void {
   const { users } = state;
-  // The next change builds on this one, although neither is durable yet. They become durable in this order.
+  // Apply the change in memory now, so that the next change builds on it. Changes become durable in the same order.
   Object.assign(users, changed);
   users.version += 1;
   const record = recordOf(users);
@@ -42,8 +43,8 @@ export const tellSettings = (state: State, slave: SlaveId): void =>
   sendTo(state, slave, usersMessageOf(state.users.durable));
 
 /**
- * The record for the journal. Versions that do not know one of its fields would lose it, so they must neither lead nor
- * serve.
+ * The record as stored in the metadata log. A Piazza version that does not know one of these fields would drop the
+ * field, and so must not be allowed to lead or serve.
  */
 const recordOf = ({
   version,

@@ -13,8 +13,8 @@ import { tooEarly } from './too-early.ts';
 import { named, phrase } from '../../common/text/phrase.ts';
 
 /**
- * Merging different users files might lock everybody out. So ACL LOAD needs the same file at all servers, even absent
- * ones.
+ * Applies a client's change to the users, or returns why it is refused. ACL LOAD requires the same users file on all
+ * servers, even absent ones, since merging different files might lock everybody out.
  */
 export function withUsers(
   { users: { declarers }, view }: State,
@@ -75,6 +75,6 @@ export function usersText(change: UsersChange): string {
   }
 }
 
-/** `where`: the server that the client was connected to. */
+/** Logs a failed login as an event. `where` is the server that the client was connected to. */
 export const noteRefusedLogin = (state: State, where: string, who: string): void =>
   noteSeldom(state, 'login-refused', phrase`${named(where)} refused to log in ${who}`, { level: 'warn' });

@@ -1,9 +1,9 @@
 /**
- * Options that all slaves of `--with-slaves` get from this server.
+ * The command-line options that this server passes to the slaves that it starts (`--with-slaves`).
  *
- * They do not inherit our environment variables or our config file (`supervisor.ts` sees to that). So settings that
- * concern all of them are passed on here: the address to bind, the zone, the secret, the certificate for clients, the format of log
- * lines, the kind of sockets, the names for Sentinel, and whether `FLUSHALL` is allowed.
+ * The slaves inherit neither this server's environment settings nor its config file (see `supervisor.ts`), so shared
+ * settings are passed explicitly: the bind address, the zone, the secret, the TLS certificate, the log format, the kind
+ * of sockets, the Sentinel names, and whether `FLUSHALL` is allowed.
  */
 import { networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
@@ -51,7 +51,7 @@ export function childArguments({
     // cluster on this host, whose ports are 1000 higher.
     '--read-port',
     '0',
-    // The slaves all stop together with this server, so there is none left to hand over to.
+    // All slaves stop together with this server, so no slave is left to take over their partitions.
     '--drain-timeout',
     '0',
   ];

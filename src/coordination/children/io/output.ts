@@ -1,6 +1,6 @@
 /** Splits the output of a child process into lines, and interprets them. */
 
-/** A longer line is cut into pieces, so that a broken child cannot fill its parent's memory. */
+/** The maximum line length. Longer lines are split, so that a broken child cannot fill its parent's memory. */
 const LINE_CHARACTERS_MAX = 16_384;
 
 /** Cuts text that arrives in pieces into lines, without their line ends. */
@@ -37,7 +37,7 @@ export function readyPortOf(line: string): number | undefined {
   return port === undefined ? undefined : Number(port);
 }
 
-/** A child's log line for our log: with its name in front or, if it is a JSON object, as a field. */
+/** Tags a child's log line with the child's id: as a prefix or, if the line is a JSON object, as a field. */
 export function prefixedLine(id: string, line: string): string {
   const isObject = line.startsWith('{"') && line.endsWith('}');
   return isObject ? `{"slave":${JSON.stringify(id)},${line.slice(1)}` : `${id} | ${line}`;

@@ -2,15 +2,15 @@
  * Runs the slaves of `--with-slaves` as child processes, restarts them, and ends them when this process ends.
  *
  *     spawn ──► (ready id=… port=…) ──► serves ──► exits ──► waits ──► spawn
- *                                                     └─ five times wrong usage: given up
+ *                                                     └─ five usage errors in a row: no restart
  *
- * Each child has a session of its own. So Ctrl-C at the terminal reaches only this process, which then stops the
- * children in good order. Each child also holds the read end of a pipe from this process. However this process dies,
- * the pipe closes, and the child ends itself. What the slaves do in the cluster is not known here.
+ * Each child runs in its own session (setsid), so Ctrl-C at the terminal reaches only this process, which then stops
+ * the children gracefully. Each child also holds the read end of a pipe from this process. If this process dies for any
+ * reason, the pipe closes and the child exits. The supervisor knows nothing about the cluster's state.
  *
  * Invariants
  *   1. At most one process runs for each id.
- *   2. After `stop` has resolved, none runs, and none is started any more.
+ *   2. After `stop` has resolved, no child runs, and no child is restarted.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ import { PARENT_FD_VARIABLE } from '../../../common/io/process.ts';
 import { afterDeath, newborn } from '../restart-policy.ts';
 import { LineCutter, prefixedLine, readyPortOf } from './output.ts';
 
-/** How long slaves may take to stop before they are killed. It is shorter than the time that this process is given. */
+/** How long slaves may take to stop before they are killed. Shorter than this process's own shutdown timeout. */
 const STOP_TIMEOUT_MS = 5_000;
 
 /** The first descriptor after standard input, output and error. */
@@ -33,7 +33,7 @@ const PARENT_FD = 3;
 export interface SuperviseOptions {
   /** The port of each slave, s1 first. 0: the system picks one. */
   readonly ports: readonly number[];
-  /** How much longer than usual to wait before a slave that died is started again. */
+  /** An extra delay before a slave that died is restarted, on top of the backoff. */
   readonly restartAfterMs: number;
   /** `HOST:PEER_PORT` of the coordination server, as the slaves dial it. */
   readonly coordination: string;
@@ -207,7 +207,7 @@ function defaultSlaveMain(): string {
   return fileURLToPath(new URL(`../../../slave/main.${extension}`, import.meta.url));
 }
 
-/** The children need the same Node options to run from source, but not the debugger's, whose port is taken. */
+/** This process's Node options, which children need to run from source. Omits `--inspect`, whose port is in use. */
 const ownNodeOptions = (): readonly string[] =>
   process.execArgv.filter((option) => !option.startsWith('--inspect'));
 

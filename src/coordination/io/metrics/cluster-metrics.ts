@@ -1,4 +1,4 @@
-/** The metrics of the whole cluster. Only the leader exports them, and only while a majority hears it. */
+/** The metrics of the whole cluster. Only the leader exports them, and only while it has a quorum. */
 import { checks, type Finding, isProblem, stopsWrites } from '../../../status/diagnosis/finding.ts';
 import { uncertainCauses } from '../../../common/fault.ts';
 import type { SlaveState, SlaveStatus, Status } from '../../../common/message/admin.ts';

@@ -1,12 +1,12 @@
 /**
- * The metrics of single processes. A server exports its own, also without a leader. A `slave-server` has no HTTP port,
- * so the leader exports the slave's reported figures, under the same names.
+ * Per-process metrics. A coordination server exports its own, even when there is no leader. A `slave-server` has no
+ * HTTP port, so the leader exports the values that the slave reports, under the same metric names.
  */
 import type { Usage } from '../../../common/message/usage.ts';
 import type { Metric, Series, Table } from './registry.ts';
 
 export interface Process {
-  /** Undefined for a coordination server. */
+  /** The slave's id, or undefined for a coordination server. */
   readonly slave: string | undefined;
   readonly version: string | undefined;
   readonly usage: Usage;

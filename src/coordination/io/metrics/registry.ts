@@ -1,8 +1,9 @@
 /**
- * Metrics for Prometheus, from a table. Each value is read when somebody scrapes them, all from one sample.
+ * Renders Prometheus metrics from a table of definitions. Values are read at scrape time, from one snapshot of the
+ * state, so hot paths only increment plain numbers. Unknown values are omitted.
  *
- * So hot paths only increment plain numbers. Unknown values are omitted. prom-client is used only for the Node.js
- * metrics, since it would export unknown values as 0, and cannot export a histogram from another process.
+ * prom-client is used only for the Node.js metrics, since it would export unknown values as 0, and cannot export a
+ * histogram from another process.
  */
 import { createRequire } from 'node:module';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -23,7 +24,7 @@ const FIRST_TURNS = 5;
 /** A label whose value is undefined is left out. */
 export type Labels = Readonly<Record<string, string | undefined>>;
 
-/** A value that is undefined is not known. */
+/** One time series. An undefined value means unknown, and is not exported. */
 export type Series = readonly [labels: Labels, value: number | Histogram | undefined];
 
 export interface Metric<Sample> {
@@ -41,7 +42,7 @@ export interface Metrics {
   text(): Promise<string>;
 }
 
-/** Adds the metrics of the process and its event loop to those that `collect` has. */
+/** Combines the metrics that `collect` returns with those of the Node.js process and its event loop. */
 export function createMetrics(collect: () => Promise<string>): Metrics {
   let firstLook: Promise<PromClient.Registry> | undefined;
   let rendering: Promise<string> | undefined;
@@ -56,7 +57,7 @@ export function createMetrics(collect: () => Promise<string>): Metrics {
   };
   return {
     contentType: CONTENT_TYPE,
-    // Scrapes need no login, so concurrent ones share the work.
+    // Concurrent scrapes share one rendering, which limits the load that unauthenticated clients can cause.
     text: () => (rendering ??= render().finally(() => (rendering = undefined))),
   };
 }

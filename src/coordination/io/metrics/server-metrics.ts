@@ -1,10 +1,10 @@
 /**
  * What a coordination server exports: its own metrics, and those of the cluster while it leads.
  *
- * Invariant: a series is current or absent. A standby, a leader that is cut off and one that was replaced say nothing of the cluster.
+ * Invariant: no stale series is exported. A standby, an isolated leader and a deposed leader omit the cluster metrics.
  *
- * Events are counted from the state machine's effects. A fence or grow that is resent after a reconnection is counted
- * once.
+ * Events are counted from the state machine's effects. A `fence` or `grow` (add a replica) message that is resent after
+ * a reconnection is counted once.
  */
 import { uncertainCauses } from '../../../common/fault.ts';
 import type { Finding } from '../../../status/diagnosis/finding.ts';
@@ -21,7 +21,7 @@ import { indexTable } from './index-metrics.ts';
 import { ALERTED_CODES, type Process, processTable } from './process-metrics.ts';
 import { createMetrics, fromZero, type Metrics, type Table, textOf } from './registry.ts';
 
-/** What has happened since the start. */
+/** Counts events since this server started. */
 export class Happenings {
   deaths = 0;
   fences = 0;
@@ -65,11 +65,11 @@ function firstTime(known: Map<Partition, Epoch>, partition: Partition, epoch: Ep
 
 export interface Sources {
   readonly happenings: Happenings;
-  /** Which server leads and is heard by a majority, as far as this one knows. */
+  /** Where the leader is, as far as this server knows. A leader without a quorum counts as `none`. */
   readonly leader: () => 'here' | 'elsewhere' | 'none';
   readonly status: () => Status;
   readonly findings: (status: Status) => readonly Finding[];
-  /** This process's figures. Undefined if they do not arrive in time. */
+  /** This process's own metrics. Undefined if fetching them times out. */
   readonly own: () => Promise<OwnFigures | undefined>;
   readonly links: () => LinkCounters;
   readonly heartbeatsMalformed: () => number;
@@ -80,7 +80,7 @@ export function serverMetrics(sources: Sources): Metrics {
   const version = packageVersion();
   return createMetrics(async () => {
     const own = await sources.own();
-    // Nothing is awaited from here on, so all that follows is of one instant.
+    // Nothing is awaited from here on, so the remaining metrics are a consistent snapshot.
     const status = sources.leader() === 'here' ? sources.status() : undefined;
     const processes = [...(own ? [{ ...own, version }] : []), ...(status ? separateSlavesOf(status) : [])];
     return [

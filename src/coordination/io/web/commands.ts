@@ -17,7 +17,7 @@ import { jsonPartsOf } from './json-replies.ts';
 import { BODY_BYTES_MAX, bodyOf } from './request-body.ts';
 import { headersOf, JSON_TYPE, type Route, sendText } from './server.ts';
 
-/** A visitor who reads nothing for this long is disconnected, and the replies are dropped. */
+/** An HTTP client that reads nothing for this long is disconnected, and its replies are dropped. */
 const UNREAD_MS_MAX = 30_000;
 
 export const commandsRoute =
@@ -34,7 +34,7 @@ export const commandsRoute =
 
 async function sendReplies(response: ServerResponse, replies: readonly Buffer[]): Promise<void> {
   response.setTimeout(UNREAD_MS_MAX, () => response.destroy()).writeHead(200, headersOf(JSON_TYPE));
-  // An error means that the visitor has gone.
+  // An error means that the HTTP client has disconnected.
   await pipeline(inTurns(jsonPartsOf(replies)), response).catch(() => response.destroy());
 }
 

@@ -24,8 +24,9 @@ type Refused = readonly (readonly [names: readonly string[], why: string])[];
 const CHANGES_CONNECTION = 'changes the connection, and here each request has its own: use redis-cli';
 
 /**
- * Commands that are always refused. A request expects exactly one reply per command. And its connection comes from this
- * machine, so a login on it would bypass protected mode and the throttle for the visitor's address.
+ * Commands that are always refused. Some would break the rule of exactly one reply per command. Others log in: the
+ * forwarding connection comes from this host, so a login would bypass protected mode and the login throttle for the
+ * HTTP client's address.
  */
 const REFUSED: Refused = [
   [

@@ -1,7 +1,8 @@
 /**
- * Runs the commands of the data browser, the slow log and the command line (`common/message/console.ts`).
+ * Runs the Redis commands that the dashboard sends for its data browser, slow log and command line
+ * (`common/message/console.ts`).
  *
- * If one command of a request is refused, none is sent. The only servers that are dialled are those of the cluster.
+ * If any command in a request is refused, the whole request is. Commands can be sent only to servers of this cluster.
  */
 import type { IncomingMessage } from 'node:http';
 
@@ -32,7 +33,7 @@ const DIGESTS_MAX = 1_000;
 export interface Dialled extends Address, Pick<ConsoleServer, 'slave'> {}
 
 export interface ConsoleOptions {
-  /** The gateway. */
+  /** The gateway's address, to which commands go by default. */
   readonly at: () => Address;
   /** If set, connections to the gateway are encrypted. */
   readonly secret: ClusterSecret | undefined;
@@ -45,8 +46,8 @@ export interface ConsoleOptions {
 }
 
 /**
- * Lists the servers that this server can send commands to. It is a POST, because a standby proxies every GET to the
- * leader.
+ * Lists the servers that this server can send commands to. The route uses POST, because a standby would proxy a GET to
+ * the leader.
  */
 export const serversRoute =
   ({ servers }: ConsoleOptions): Route =>
@@ -72,7 +73,7 @@ export const consoleRoute =
 
 type Batch = Pick<ConsoleRequest, 'commands' | 'database' | 'server'> & Pick<Rules, 'pipelineMs'>;
 
-/** Why there are no replies, as an error of Redis and as a status of HTTP. */
+/** Why a request got no replies, as a Redis error and an HTTP status. */
 interface Unanswered {
   readonly error: string;
   readonly status: 400 | 403 | 502;
@@ -100,7 +101,9 @@ export async function run(
   return typeof replies === 'string' ? { status: 502, error: errorAfter(replies, server) } : replies;
 }
 
-/** Refuses a command name that is hidden on this machine, since the target machine may still know it. */
+/**
+ * Refuses a command that is renamed or disabled on this server, since the target server might still accept its name.
+ */
 function refusalOfHidden(commands: readonly (readonly Buffer[])[], names: CommandNames): string | undefined {
   const hidden = commands.find((args) => names.realOf(args) === undefined);
   return hidden && neverHeardOf(hidden).text;

@@ -1,5 +1,5 @@
 /**
- * Turns replies of RESP2 into answers for the dashboard, and cuts long strings and long lists.
+ * Converts RESP2 replies into JSON values for the dashboard, truncating long strings and lists.
  *
  * Parsing stops at the first element that is not shown. The usual decoder reads a whole reply, and for a million
  * elements that would delay the leader's handling of heartbeats.
@@ -75,7 +75,7 @@ class Cutter {
     return sha1 === undefined ? start : { start, bytes, sha1 };
   }
 
-  /** The budget never grows, so when a nested list is cut, the enclosing lists end there, too. */
+  /** Parses a list until the budget (`#room`) runs out. Truncating a nested list also ends all enclosing lists. */
   #list(count: number): Answer {
     const room = this.#room;
     const list: Answer[] = [];

@@ -1,8 +1,8 @@
 /**
- * Serves the files of the dashboard and of the laboratory, as `npm run build` has made them.
+ * Serves the built files of the dashboard, including its laboratory page (`/lab`).
  *
- * They are read when somebody first asks for them, and then kept, compressed. Each is compressed once, and in another thread:
- * the largest would block a leader for so long that it loses the leadership.
+ * Each file is read and compressed on first request, and then cached. Compression runs in another thread, because the
+ * largest file would block the event loop long enough for a leader to be deposed.
  */
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
@@ -29,7 +29,7 @@ const POLICY = [
   "base-uri 'none'",
 ].join('; ');
 
-/** File names by URL path. The page at `/` is the dashboard for browsers, and `otherwise` for everybody else. */
+/** File names by URL path. At `/`, only browsers get the file; other clients are served by the route `otherwise`. */
 const FILES: ReadonlyMap<string, string> = new Map([
   ['/', 'index.html'],
   ['/lab', 'lab.html'],

@@ -1,5 +1,5 @@
 /**
- * The dashboard's part of the HTTP port: its files, what it shows, and the commands that it sends.
+ * The dashboard's HTTP routes: static files, live cluster state, and commands.
  *
  *    /, /lab, …   the pages             /live        what changes
  *    /commands    see `commands.ts`     /recording   the last minutes

@@ -16,7 +16,7 @@ import { loginOf } from './visitors.ts';
 
 export const ANSWER_MS_MAX = 10_000;
 
-/** Enough for the largest element: a field and its value. */
+/** The size limit for a request's replies. It fits the largest element of a collection: a hash field with its value. */
 export const REPLY_BYTES_MAX = 40 * 1024 * 1024;
 
 /** The outcome if the replies exceed `REPLY_BYTES_MAX`. */
@@ -31,14 +31,14 @@ export interface Exchange {
 }
 
 /**
- * Resolves with a reply for each command, as bytes, or with the reason why there are none. If the database cannot be selected,
- * no command is sent, and each has that error as its reply.
+ * Resolves with each command's raw reply, or with a string that says why the exchange failed. If SELECT fails, no
+ * command is sent, and every command gets SELECT's error as its reply.
  */
 export function exchange(
   request: IncomingMessage,
   { at, secret, commands, database = 0 }: Exchange,
 ): Promise<readonly Buffer[] | string> {
-  // The greeting has the visitor's address, so that events show who sent an admin command.
+  // Pass on the HTTP client's address, so that the event log shows who sent an admin command.
   const greeting = ['PIAZZA', 'VISITOR', request.socket.remoteAddress ?? ''];
   const opening = database === 0 ? [greeting] : [greeting, ['SELECT', `${database}`]];
   const options = { ...at, keepAliveMs: 0, tls: secret?.dialling, login: loginOf(request) };
@@ -84,8 +84,9 @@ const TOO_OLD = Buffer.from(
 );
 
 /**
- * The error for all commands, if the replies to the opening commands call for one. A server of an earlier version
- * rejects `PIAZZA VISITOR` and still takes the visitor for a server, so it is sent no `PIAZZA` command.
+ * Checks the replies to `PIAZZA VISITOR` and SELECT, and returns the error that all commands should get, if any. An
+ * older server rejects `PIAZZA VISITOR`, so the connection keeps its server privileges, and `PIAZZA` commands must be
+ * refused.
  */
 function refusalIn(
   [visitor, selected]: readonly Buffer[],

@@ -1,5 +1,5 @@
 /**
- * Turns replies into the JSON list of `/commands`, a part at a time.
+ * Converts RESP replies into the JSON array that `/commands` returns, in chunks.
  *
  * The usual RESP decoder is used only for single lines. It reads a whole reply at once, and for a million elements that
  * would delay the leader's handling of heartbeats.
@@ -8,7 +8,7 @@ import { Double, Failure, type Reply, Simple } from '../../../common/reply.ts';
 import { decodeReply } from '../../../redis/protocol/decoder.ts';
 import { SIGN } from '../../../redis/protocol/sign.ts';
 
-/** A part takes a few milliseconds. */
+/** The length of a chunk of JSON. Producing one chunk takes a few milliseconds. */
 const PART_LENGTH = 16 * 1024;
 
 const CR = 0x0d;
@@ -71,7 +71,7 @@ class Tokens {
     yield '}';
   }
 
-  /** Unlike values, the names in a map are read as UTF-8. */
+  /** Reads a map key. Unlike values, keys are decoded as UTF-8. */
   #name(): string {
     if (this.#raw[this.#at] === SIGN.bulk) return this.#bytes(this.#line()).toString();
     const json = [...this.value()].join('');

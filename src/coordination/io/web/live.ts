@@ -1,7 +1,7 @@
 /**
  * Shows the cluster to the dashboard: a stream of what changes, and a recording of the last minutes.
  *
- *     coordinator's state ──ten looks a second──► recording
+ *     coordinator's state ──polled each 100 ms──► recording
  *                                             └─► every page that is open (server-sent events)
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -23,7 +23,7 @@ import type { State } from '../../state.ts';
 import { JSON_TYPE, type Route, send, sendText } from './server.ts';
 
 const LOOK_MS = 100;
-/** The traffic is shown every second. */
+/** Traffic figures are sent with every tenth poll, which is once a second. */
 const LOOKS_PER_TRAFFIC = 10;
 
 /** The interval between status samples grows by this much per slave, since a large cluster's status is long. */
@@ -40,7 +40,7 @@ export interface Watched {
   readonly state: () => State;
   /** Where slaves register. */
   readonly peerPort: number;
-  /** Counts the time of commands through the gateway. Undefined if no client connects to it. */
+  /** The latencies of commands that pass through the gateway. Undefined if clients do not use this gateway. */
   readonly latencies: (() => Latencies) | undefined;
   /** A description of the metadata log's leader and voters. */
   journal(): string;
@@ -78,8 +78,8 @@ export class Live {
   }
 
   /**
-   * Stops watching, because this server stops or another one leads. The recording is dropped, since it would hide the
-   * gap.
+   * Stops polling, because this server is stopping or has become a standby. The recording is discarded, since a resumed
+   * recording would not show that a period is missing.
    */
   rest(): void {
     if (this.#timer === undefined) return;

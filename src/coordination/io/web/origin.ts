@@ -1,19 +1,16 @@
 /**
  * Detects cross-site requests and DNS rebinding.
  *
- * Whoever runs Piazza also visits other pages with the same browser, and any of them can send requests to
- * `localhost:7080`. Two things give them away. If a foreign page makes its own name point to this machine (DNS
- * rebinding), so that it can read what we answer, that name is in the `host` header. And the browser says from which
- * site a request comes.
+ * Any web page that the operator visits can send requests to `localhost:7080`. Such requests are detected in two ways.
+ * With DNS rebinding, a page points its own domain at this host in order to read our responses, so that domain appears
+ * in the `host` header. Otherwise, the browser identifies the calling site in `origin` and `sec-fetch-site`.
  *
- * Programs such as curl send neither of the browser's headers, and may do what they can do with `redis-cli` anyway.
+ * Programs such as curl send neither of those two headers, and are allowed: they could do as much with `redis-cli`.
  */
 import { isIP } from 'node:net';
 import type { IncomingHttpHeaders } from 'node:http';
 
-/**
- * Why the Host header does not name this server; undefined if it does. `names`: this server's names that contain a dot.
- */
+/** An error message if the Host header does not name this server. `names` lists the allowed domain names. */
 export function misdirection(
   { host = '' }: IncomingHttpHeaders,
   names: readonly string[],
@@ -28,7 +25,7 @@ export function misdirection(
     : `"${name}" is not a name of this server: use its address, or start it with --http-name ${name}`;
 }
 
-/** Nobody on the Internet can own a name without a dot, such as `localhost` or that of a container. */
+/** Whether an attacker cannot register the name: an IP address, `*.localhost`, or a name without a dot. */
 const isUnownable = (name: string): boolean =>
   isIP(name) !== 0 || !name.includes('.') || name.endsWith('.localhost');
 

@@ -46,7 +46,7 @@ interface Sources {
   readonly beside: SlaveId | undefined;
   readonly otherGateways: () => readonly Address[];
   readonly state: () => State;
-  /** Another server that leads, and has the newest figures. */
+  /** The leader, which has the newest cluster state, if this server is a standby. */
   readonly leader: () => Leading | undefined;
   readonly ask: (leader: Leading, words: readonly Buffer[]) => Promise<Reply | undefined>;
 }
@@ -106,7 +106,7 @@ export async function bindPages(
   });
   const all = new Map([...status, ...pages]);
   const proxied = new ProxiedPages(routeAmong(all));
-  // The dashboard would show the data to those whom the permissions of the Unix socket keep out.
+  // If clients may only use the Unix socket, open no HTTP port: the dashboard would bypass the socket's permissions.
   if (httpPort === 0 && config.tlsRules?.isForServersOnly === true)
     return { bound: { port: 0, close: () => Promise.resolve() }, live, proxied };
   const bound = await bindPort({ host, port: httpPort, option: '--http-port' }, (port) =>
@@ -130,7 +130,10 @@ function noted(refused: Refused | undefined, { accessLog }: Sources): Refused | 
   return refused;
 }
 
-/** Where visitors' commands go, so that a pause, MONITOR and ACL LOG see them as those of any client. */
+/**
+ * The address to which commands from HTTP are sent. This is the normal client port, so that CLIENT PAUSE, MONITOR and
+ * ACL LOG cover these commands too.
+ */
 function clientPortOf({ beside, gateway, gatewayHost, leader, state }: Sources, host: string): Address {
   const slave = beside && (leader() ?? state()).view.slaves.get(beside);
   if (slave === undefined || slave.stage === 'dead')

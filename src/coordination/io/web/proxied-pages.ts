@@ -1,11 +1,11 @@
 /**
- * Serves the leader's pages to its standbys (`proxy.ts`), which have already authenticated the visitor.
+ * Serves the leader's web pages to its standbys (`proxy.ts`), which have already authenticated the HTTP client.
  *
- *     PAGE open request   the head of the answer, with an id
- *     PAGE read id        the next part of the body, as soon as there is one; an empty one is the end
+ *     PAGE open request   returns the response's status and headers, and an id
+ *     PAGE read id        waits for the next part of the body, and returns it; an empty part marks the end
  *     PAGE close id
  *
- * Each request goes to an HTTP server that listens nowhere, so the routes are those of the HTTP port.
+ * Requests are passed to an in-process HTTP server without a port, which has the same pages as the real HTTP port.
  */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -33,10 +33,10 @@ const OPEN_MAX = 64;
 const WAITING_MAX = 2_048;
 const WAIT_MS_MAX = 3_000;
 
-/** The link also carries the journal, which must not wait behind a large page. */
+/** The maximum size of a part of a body. The link also carries the metadata log, which a large page must not delay. */
 const PART_BYTES_MAX = 64 * 1024;
 
-/** A page of which nothing is read for this long is closed: its standby may have died. */
+/** An open page is closed if nothing is read from it for this long, since the standby may have died. */
 const IDLE_MS_MAX = 30_000;
 
 /** Headers that are not passed on: they concern one connection, or a body, which page requests lack. */
@@ -70,7 +70,7 @@ export class ProxiedPages {
     this.#server = createServer((asked, response) => void route(asked, response));
   }
 
-  /** The words are those after `PAGE`. */
+  /** Answers a `PAGE` request, given the arguments after `PAGE`. */
   async answer([verb, subject = '']: readonly string[]): Promise<Reply | undefined> {
     const id = verb === 'open' ? randomUUID() : subject;
     try {
@@ -102,7 +102,7 @@ export class ProxiedPages {
     });
     // A later error also ends the body, and is reported when that is read.
     asked.on('error', () => undefined).end();
-    const [answer] = (await once(asked, 'response')) as [IncomingMessage]; // As Node declares it.
+    const [answer] = (await once(asked, 'response')) as [IncomingMessage]; // The event's documented type.
     page.parts = partsOf(answer);
     const head: PageHead = {
       id,

@@ -4,9 +4,9 @@
  *     browser ─► standby: TLS, Host, log-in ── PAGE open request ──► leader (`proxied-pages.ts`) ─► status, headers
  *                                           ── PAGE read id ───────►                             ─► next part, or the end
  *
- * The standby asks over the link between the two servers. So the leader's HTTP port need not be reachable, and the
- * secret protects what is sent. The leader answers from its own pages and never passes a request on, so there is no
- * loop. The next part is asked for when the visitor has taken the last.
+ * Requests travel over the existing link between the two servers, so the leader's HTTP port need not be reachable, and
+ * the cluster secret protects the traffic. The leader never forwards a request, so there can be no loop. The standby
+ * fetches the next part of a body only when the HTTP client has consumed the previous part.
  */
 import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
@@ -19,7 +19,7 @@ import { type Route, sendText } from './server.ts';
 export interface Upstream {
   /** Resolves with undefined if the leader's version does not know the request. */
   readonly ask: (words: readonly Buffer[]) => Promise<Reply | undefined>;
-  /** The leader's HTTP address. Visitors are redirected there if the leader is too old to be proxied. */
+  /** The leader's HTTP address. Clients are redirected there if the leader's version does not support proxying. */
   readonly address: Address;
   readonly isSecure: boolean;
 }
@@ -31,7 +31,7 @@ export const proxyTo =
     const opened = await ask(leader, 'open', JSON.stringify({ method, url, headers } satisfies PageRequest));
     if (opened === undefined) return redirectTo(leader)(request, response);
     if (opened instanceof Failure) return sendText(response, 503, opened.text.replace(/^ERR /, ''));
-    const head = JSON.parse((opened as Buffer).toString()) as PageHead; // As `ProxiedPages` answers.
+    const head = JSON.parse((opened as Buffer).toString()) as PageHead; // Sent by `ProxiedPages`.
     await relay(leader, head, response);
   };
 
@@ -42,7 +42,7 @@ async function relay(leader: Upstream, { id, status, headers }: PageHead, respon
   const close = (): void => void ask(leader, 'close', id);
   if (response.destroyed) return close();
   response.once('close', close).writeHead(status, headers);
-  // The visitor or the leader has gone. The connection is cut, so a part of a page is never taken for all of it.
+  // If the client or the leader disconnects, abort the response, so that a truncated page never looks complete.
   await pipeline(partsOf(leader, id), response).catch(() => response.destroy());
 }
 

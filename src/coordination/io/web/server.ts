@@ -1,8 +1,8 @@
 /**
- * The HTTP port: status pages for people and machines, and the dashboard.
+ * The HTTP server for the status pages, health checks, metrics and the dashboard.
  *
- * This file accepts requests and finds who answers them. Time, size and number of requests are limited, because a port
- * that is open to a network meets slow and strange clients.
+ * This file accepts and routes requests. It limits their duration, size and number, to withstand slow or misbehaving
+ * clients.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer, type Server as SecureServer } from 'node:https';
@@ -23,7 +23,10 @@ const HEADERS_MS_MAX = 3_000;
 /** How often connections are checked for timeouts. Each check wakes an idle server. */
 const CHECKED_EVERY_MS = 2_500;
 const KEEP_ALIVE_MS = 5_000;
-/** High enough that a flood of new connections cannot push out one whose request is still on its way. */
+/**
+ * The connection limit. It is high, so that a flood of new connections does not evict a client that is still sending
+ * its request.
+ */
 const CONNECTIONS_MAX = 2_048;
 
 const LIMITS = {
@@ -43,11 +46,11 @@ export interface HttpOptions {
   readonly port: number;
   /** Gives the server its certificate. Without this option, requests are not encrypted. */
   readonly certify?: ((server: SecureServer) => void) | undefined;
-  /** Whether visitors need a certificate of their own. Probes and metrics do not. */
+  /** Whether clients must present a TLS certificate. Health checks and metrics are exempt. */
   readonly isMutual?: boolean | undefined;
-  /** The Host names with a dot that this server accepts. */
+  /** The domain names allowed in the Host header. IP addresses and names without a dot are always allowed. */
   readonly names: readonly string[];
-  /** Why this visitor gets no answer; undefined if it may have one. Probes and metrics are for everybody. */
+  /** Why a request is denied, or undefined if it is allowed. Not called for health checks and metrics. */
   readonly refusalOf?: (request: IncomingMessage) => Refused | undefined;
   /** The route that proxies page requests to the leader, while this server is a standby. */
   readonly proxy?: () => Route | undefined;
@@ -72,7 +75,7 @@ export async function serveHttp(options: HttpOptions): Promise<Bound> {
     });
   });
   const port = await listen(server, { host: options.host, port: options.port });
-  // No file descriptor was left for a connection. The client will try again.
+  // Ignore failures to accept a connection, such as running out of file descriptors. The client will try again.
   server.on('error', () => undefined);
   return { port, close: () => closed(server) };
 }

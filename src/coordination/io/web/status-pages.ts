@@ -3,7 +3,7 @@
  *
  *    /         the status as text          /healthz  ok, as long as the process serves
  *    /status   the status as JSON          /readyz   ok if this machine answers commands, or 503 and the reason
- *    /metrics  for Prometheus              /safez    the same, for whether any one machine may be lost now
+ *    /metrics  for Prometheus              /safez    ok if any one machine could fail now, or 503 and the reason
  *
  * All these pages are read-only.
  */
@@ -12,7 +12,7 @@ import type { IncomingMessage } from 'node:http';
 import { inTime } from '../in-time.ts';
 import { JSON_TYPE, type Route, send, sendText } from './server.ts';
 
-/** A page that takes longer is answered with an error. Health checks give up even sooner. */
+/** The timeout for rendering `/metrics`, after which the response is a 503. */
 const ANSWER_MS_MAX = 5_000;
 
 export interface StatusSources {

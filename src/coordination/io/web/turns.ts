@@ -10,7 +10,7 @@ import { Pace, Throttle } from '../../../common/io/throttle/throttle.ts';
 /** The maximum number of pipelined requests on a connection. Browsers do not pipeline at all. */
 const PIPELINED_MAX = 32;
 
-/** Room for a usual request, and for a few dozen of the shortest. */
+/** How many bytes Node's parser gets at a time: one typical request, or a few dozen minimal requests. */
 const PARSED_BYTES_MAX = 1_024;
 
 export class Turns {
@@ -18,12 +18,14 @@ export class Turns {
   /** The requests of each connection. The first in a queue is being answered. */
   readonly #queues = new WeakMap<Socket, (() => void)[]>();
 
-  /** Comes between a new connection and Node's parser, which must be its only reader so far. */
+  /**
+   * Throttles the data that a new connection feeds to Node's HTTP parser. The parser must be the socket's only reader.
+   */
   pace(socket: Socket): void {
     const parsers = socket.listeners('data');
     const pace = new Pace(this.#throttle, () => socket.resume());
     socket.removeAllListeners('data').on('data', (chunk: Buffer) => {
-      // Node has freed the parser, but cannot remove this listener.
+      // Once the socket is destroyed, Node has freed the parser, but this listener may still be called.
       if (socket.destroyed) return;
       if (!pace.admits()) return socket.pause().unshift(chunk);
       for (const parse of parsers) parse.call(socket, chunk.subarray(0, PARSED_BYTES_MAX));

@@ -1,10 +1,13 @@
-/** Tells the dashboard who its visitor is, and lets the visitor log out. */
+/** Routes that tell the dashboard which user is logged in, and let that user log out. */
 import type { Visitor } from '../../../common/message/console.ts';
 import { DEFAULT_USER } from '../../../redis/users/user.ts';
 import { askForLogin, JSON_TYPE, type Route, send, sendText } from './server.ts';
 import { isLoggedOut, loginOf } from './visitors.ts';
 
-/** `own`: the address of this server for clients. A POST, because a standby passes every GET on to the leader. */
+/**
+ * Returns the logged-in user, and this server's client address (`own`). The route uses POST, because a standby would
+ * proxy a GET to the leader.
+ */
 export const visitorRoute =
   (own: () => string | undefined): Route =>
   (request, response) => {

@@ -4,7 +4,7 @@
  *     no password is set     everybody on this machine; with --protected-mode no, everybody
  *     a password is set      users who may run PIAZZA STATUS; events only for those who may run PIAZZA EVENTS
  *
- * What the dashboard's commands may do is decided at the gateway, as for any client: they are run as the visitor.
+ * The dashboard's commands run as the logged-in user, so the gateway checks their ACL permissions as for any client.
  */
 import type { IncomingMessage } from 'node:http';
 
@@ -27,7 +27,7 @@ const NEEDED = 'piazza|status';
 
 const LOG_IN: Refused = { status: 401, why: 'log in as a user of the cluster' };
 
-/** Undefined if the request may be answered. */
+/** Authenticates and authorizes a request. Returns the refusal, or undefined if the request is allowed. */
 export function refusalOf(accounts: Accounts, request: IncomingMessage): Refused | undefined {
   const client = clientOf(request);
   const refused = logIn(accounts, client, loginOf(request));
@@ -39,7 +39,10 @@ export function refusalOf(accounts: Accounts, request: IncomingMessage): Refused
   return { status: 403, why: `${user} may not run PIAZZA STATUS, and so may not see this page`, entry };
 }
 
-/** Checks no password: the visitor was already authenticated, here or by the standby that passed on the login. */
+/**
+ * Whether the request's user may read the event log. The password is not checked again: this server, or the standby
+ * that proxied the request, has already checked it.
+ */
 export function mayReadEvents({ users }: Accounts, request: IncomingMessage): boolean {
   const user = users.get(loginOf(request)?.user ?? DEFAULT_USER);
   return user !== undefined && mayRun(user, 'piazza|events');
@@ -84,7 +87,7 @@ export const isLoggedOut = (request: IncomingMessage): boolean => basicLoginOf(r
 export const loginOf = (request: IncomingMessage): Login | undefined =>
   isLoggedOut(request) ? undefined : basicLoginOf(request);
 
-/** With a password alone, the user is `default`, as for AUTH. */
+/** Parses the Basic authentication header. An empty user name means `default`, as for AUTH. */
 function basicLoginOf({ headers: { authorization = '' } }: IncomingMessage): Login | undefined {
   const [, encoded] = /^basic +([a-z0-9+/=]+)$/i.exec(authorization) ?? [];
   if (encoded === undefined) return undefined;

@@ -16,7 +16,7 @@ const declarationOf = (server: Server, { users, isAdopted }: Told): Declaration 
   isAdopted,
 });
 
-/** The order of lines and passwords makes no difference. */
+/** A hash of the declared users that does not depend on the order of lines or passwords. */
 export function digestOf(declared: DeclaredUsers): string {
   const parts = declared.kind === 'set' ? declared.words : declared.lines;
   return createHash('sha256').update(parts.toSorted().join('\n')).digest('hex');
@@ -38,7 +38,10 @@ export class HeardDeclarations {
     return { users: this.#own.declared, isAdopted: this.#own.isAdopted };
   }
 
-  /** A server that was restarted may still have its old link. The newer one counts. */
+  /**
+   * The declarations of this server and all connected servers. If a restarted server still has its old link open, the
+   * declaration from the newer link is used.
+   */
   get all(): Declarations {
     const others = new Map([...this.#heard.values()].map((one) => [one.store, one]));
     const hasEarlier = this.#connected.size > this.#heard.size;

@@ -1,9 +1,10 @@
 /**
- * The password file and the users file.
+ * Reads and watches the password file and the users (ACL) file. Each server *declares* the users in its files, which
+ * means sending them to the other servers.
  *
  *     at the start, or a new password in the file ─► declared to the leader (`settings/declared-users.ts`)
- *     ACL LOAD ─► all servers have the same file, and declare it ─► an order, which puts them in force
- *     the users file says what is in force ─► declared, so that it is not taken for one that differs
+ *     ACL LOAD ─► all servers have the same file, and declare it ─► the leader applies the users
+ *     the users file changes to match the current users ─► declared, so that no mismatch is reported
  */
 import { existsSync, readFileSync, renameSync, watchFile, writeFileSync } from 'node:fs';
 
@@ -44,7 +45,7 @@ const differing = (servers: readonly string[]): string =>
 export interface Declarer {
   readonly declared: DeclaredUsers | undefined;
   declare(told: Told): void;
-  /** Asks the other servers (`forwarded-requests.ts`). The replies are by their addresses. */
+  /** Asks the other servers to reread their users files. Returns their replies, keyed by server address. */
   askToReread(step: 'DIGEST' | 'DECLARE'): Promise<ReadonlyMap<string, Reply | undefined>>;
 }
 
@@ -59,7 +60,7 @@ interface UsersFilesDeps {
 interface Files extends Partial<
   Pick<CoordinationConfig, 'password' | 'passwordFile' | 'usersFile' | 'secretFile' | 'coordination'>
 > {
-  /** What `requirepass` and `user` say, at `piazza-server`. */
+  /** The users defined by the `requirepass` and `user` directives of a `piazza-server`. */
   readonly usersChange?: DeclaredUsers | undefined;
   /** Whether `requirepass` is set. With a users file it has no effect, as in Redis. */
   readonly hasRequirepass?: boolean;
@@ -108,7 +109,7 @@ function passwordOf(file: string): DeclaredUsers {
   return passwordsAre(marked === undefined ? lines : [...lines, marked]);
 }
 
-/** An empty change. Its answer shows that every server has the current users. */
+/** A no-op change, used as a barrier: its reply confirms that every server has the current users. */
 const NO_CHANGE: UsersChange = { kind: 'set', name: DEFAULT_USER, words: [] };
 
 const isInForce = (declared: DeclaredUsers, users: Users): boolean =>
@@ -130,7 +131,7 @@ export class UsersFiles {
       watchFile(passwordFile, watching, () => void this.#renew(passwordFile));
   }
 
-  /** Carries out what a client has asked for. Resolves with the reason if that fails. */
+  /** Runs ACL SETUSER, DELUSER, LOAD or SAVE. Resolves with an error message if the command fails. */
   async change(request: UsersRequest, by: string): Promise<Refusal> {
     if (request.kind === 'set' && this.#wouldProtectNothing(request)) return noSecret;
     if (request.kind === 'set' || request.kind === 'delete') return this.#deps.order(request, by);
@@ -207,7 +208,10 @@ export class UsersFiles {
     }
   }
 
-  /** Whether the change makes clients log in, while anybody can pass for a server instead. */
+  /**
+   * Whether the change would require a password while there is no cluster secret, so that anyone could bypass the
+   * password by posing as a server.
+   */
   #wouldProtectNothing(change: UsersChange): boolean {
     const before = this.#deps.users();
     const after = changedUsers(before, change);
@@ -217,8 +221,8 @@ export class UsersFiles {
   }
 
   /**
-   * Warns if the file is not UTF-8. Names and passwords may be any bytes, but nobody can type those of another
-   * encoding.
+   * Warns if the file is not UTF-8. Names and passwords may contain any bytes, but what users type is sent as UTF-8,
+   * and would not match.
    */
   #checkText(file: string | undefined): void {
     if (file === undefined || !existsSync(file) || isUtf8(plainBytes(readFileSync(file)))) return;
