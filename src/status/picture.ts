@@ -1,12 +1,12 @@
 /**
- * What the dashboard is told about a cluster: first a whole picture of it, and then only what changes.
+ * The messages that the dashboard receives: first a full snapshot of the cluster (a picture), and then only changes.
  *
  *     GET /live        event: picture ── event: change ── event: change ── …
  *     GET /recording   the same messages of the last minutes, as a list
  *
- * The laboratory's simulated cluster sends its page the same messages. All times are in milliseconds since 1970.
+ * The simulated cluster on the laboratory page uses the same messages. All times are in milliseconds since 1970.
  *
- * There can be thousands of partitions, so each is a short text:
+ * There can be thousands of partitions, so each is encoded as a short row, `phase members [wanted [learner]]`:
  *
  *     0 s1,s2               open, s1 is the owner, s2 has a replica, and that is as it should be
  *     2 s1,s2 s1,s3 s3      unavailable; s1 and s3 should hold it, and it is being copied to s3
@@ -19,7 +19,7 @@ export interface Picture {
   readonly settings: PictureSettings;
   readonly head: Head;
   readonly slaves: readonly PictureSlave[];
-  /** A text for each partition. */
+  /** The encoded row of each partition (see `rowText`). */
   readonly rows: readonly string[];
   /** The newest events, oldest first. */
   readonly events: readonly ClusterEvent[];
@@ -27,7 +27,7 @@ export interface Picture {
 
 export interface PictureSettings {
   readonly partitions: number;
-  /** 0: a replica on every slave. */
+  /** The number of replicas per partition; 0 means a replica on every slave. */
   readonly replicas: number;
   readonly replication: string;
   readonly heartbeatMs: number;
@@ -41,9 +41,9 @@ export interface PictureSettings {
 export interface Head {
   readonly epoch: number;
   readonly state: ClusterState;
-  /** Slaves are registering, and no partition can be given out before that. */
+  /** Whether the cluster is still waiting for slaves to register before it assigns the partitions. */
   readonly isStarting: boolean;
-  /** Copied to new members since this healing began. */
+  /** The bytes copied to new replicas since the cluster began healing. */
   readonly copiedBytes: number;
   readonly bytesPerSecond: number;
 }
@@ -63,7 +63,7 @@ export interface PictureSlave {
   readonly backAt?: number;
 }
 
-/** Whatever is left out has not changed. */
+/** An update to the picture. Absent fields have not changed. */
 export interface PictureChange {
   readonly at: number;
   readonly head?: Head;
@@ -72,7 +72,7 @@ export interface PictureChange {
   readonly gone?: readonly string[];
   readonly rows?: readonly (readonly [partition: number, row: string])[];
   readonly events?: readonly ClusterEvent[];
-  /** Sent when a heartbeat window has closed: how many heartbeats arrived, for each slave whose count has changed. */
+  /** The number of heartbeats in the last failure-timeout window, for each slave whose count has changed. */
   readonly heard?: Readonly<Record<string, number>>;
   readonly traffic?: Traffic;
 }
@@ -83,7 +83,7 @@ export interface Trend {
   readonly errors?: number | undefined;
   /** Evicted keys per second. */
   readonly evictions?: number | undefined;
-  /** The memory of the process that uses most. */
+  /** The highest memory use of any process. */
   readonly memoryMib?: number | undefined;
   /** The 99th percentile of the latency of the writes that owners have sampled. */
   readonly writeP99Ms?: number | undefined;
@@ -99,14 +99,14 @@ export interface Traffic extends Trend {
   readonly latency?: { readonly medianMs: number; readonly p99Ms: number } | undefined;
   /** The mean time until a write was committed. It replaces `latency` where clients connect to slaves. */
   readonly writeMs?: number | undefined;
-  /** Who leads and keeps the journal, and what must not be lost now, in words. */
+  /** A text that names the metadata log's leader and voters, and any voters whose loss would break the quorum. */
   readonly journal?: string;
 }
 
 /** A message of the recording. */
 export type Moment = ({ readonly kind: 'picture' } & Picture) | ({ readonly kind: 'change' } & PictureChange);
 
-/** In place of a number of heartbeats: the slave is dead or gone, and is not listened for. */
+/** The heartbeat count of a dead or removed slave, from which no heartbeats are expected. */
 export const NOT_EXPECTED = -1;
 
 /**

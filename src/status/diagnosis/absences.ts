@@ -59,8 +59,8 @@ export function absenceFindings(seen: Observations): readonly Finding[] {
 }
 
 /**
- * Whether a bad network cuts off only the machine's coordination server, while its slave is heard. That has its own
- * finding.
+ * Whether the machine's slave is still alive, and only its coordination server is cut off by a bad network. That case
+ * is reported as a network problem instead.
  */
 const isOnlySick = ({ slave }: NamedReport): boolean => slave?.sick === 'network' && slave.state !== 'dead';
 
@@ -93,10 +93,12 @@ const diskAdvice = (last: ClusterEvent | undefined): string =>
   last?.cause === 'disk' ? 'read its log, and mend the disk. Then ' : '';
 
 /**
- * The advice to move a machine's directory aside before starting it, since voters that a forced quorum has given up may
- * elect a leader by their old metadata log. Events cannot tell who they are: each new leader declares the dead anew.
- * The advice is omitted if the directory may hold a partition's last replica; the slave of a `piazza-server` may be
- * listed under another address.
+ * After a `force-quorum`, advises moving a down machine's directory aside before starting it, because the abandoned
+ * servers could otherwise elect a leader from their old metadata log. The advice is conditional, since events do not
+ * show which servers were abandoned: each new leader declares all dead slaves dead again.
+ *
+ * The advice is omitted if the directory may hold a partition's last replica. That includes a `piazza-server` with no
+ * matching slave, whose slave may be listed under another address.
  */
 function forcedAdvice({ slave }: NamedReport, seen: Observations): string {
   const { epoch, lost = [] } = seen.status;
@@ -111,15 +113,15 @@ function forcedAdvice({ slave }: NamedReport, seen: Observations): string {
 }
 
 /**
- * Whether every slave of one Redis is matched with its server. If not, a server's slave may be listed under another
- * address.
+ * Whether the cluster acts as a single Redis, and every slave is matched with its coordination server. If not, a
+ * server's slave may be listed under another address.
  */
 const hasOnlyWholeMachines = ({ status }: Observations): boolean =>
   isOneRedis(status) && namedReportsOf(status).every(({ server }) => server !== undefined);
 
 /**
- * A listed machine without a slave: it was forgotten, or was down when the others (perhaps emptied) founded the
- * cluster.
+ * The finding for a machine that is in `--servers`, but has no slave in the cluster. Its slave was removed with
+ * `forget`, or was down when the other machines created the cluster, perhaps after losing their data.
  */
 const stranger = (report: NamedReport, seen: Observations): Finding => ({
   level: 'error',
@@ -144,7 +146,7 @@ function endText(last: ClusterEvent | undefined, seen: Observations): string {
     : `was declared dead ${when} (${last.why ?? quotedEvent(last, seen.status)})`;
 }
 
-/** The slave that became the master of one Redis because of this death. */
+/** The slave that became the master because of this death, if the cluster acts as a single Redis. */
 function successorAfter(death: ClusterEvent, { events, status }: Observations): string | undefined {
   if (!isOneRedis(status)) return undefined;
   const promotion = events.find(({ number, kind }) => number > death.number && kind === 'promoted');
@@ -182,7 +184,10 @@ function refused(seen: Observations): readonly Finding[] {
     .map(([, event]) => refusal(event, seen));
 }
 
-/** If a listed machine has never joined, and one has other data, emptied machines may have founded this cluster without it. */
+/**
+ * The finding for a refused slave. It is an error if the slave has another cluster's data while a configured machine
+ * has never joined: the other machines may have lost their data, and created a new cluster without that machine.
+ */
 function refusal(event: ClusterEvent, { status }: Observations): Finding {
   const { slave = '', brief } = event;
   const text = quotedEvent(event, status);

@@ -4,7 +4,7 @@ import { durationText } from '../../common/text/amounts.ts';
 import type { Finding } from './finding.ts';
 import { type Observations, whenText } from './observations.ts';
 
-/** The lag from which the archive gets a warning. A new leader's knowledge of it may be a minute old. */
+/** The archive lag above which a warning is shown. It allows for a new leader's information being a minute old. */
 const BEHIND_MS_MAX = 120_000;
 
 /** How long a gap remains a warning after it has ended. */
@@ -17,7 +17,7 @@ const warning = (text: string, advice: string): Finding => ({
   advice,
 });
 
-/** How far the archive reaches. The status shows this even when all is well. */
+/** Says up to when writes have been archived. The status shows this even when all is well. */
 export function archivedText({ status: { archive }, now }: Observations): string | undefined {
   if (archive === undefined || archive.upTo === 0) return undefined;
   return `archived up to ${durationText(Math.max(0, now - archive.upTo))} ago`;

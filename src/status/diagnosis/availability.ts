@@ -1,4 +1,4 @@
-/** Findings about what absences mean for the data: replicas that are missing, and machines that must not be lost. */
+/** Findings about data availability: missing replicas, and machines whose failure the cluster would not survive. */
 import { LOST_QUORUM } from '../../common/journal/forced-quorum.ts';
 import type { Status } from '../../common/message/admin.ts';
 import { isSlowing } from '../../common/message/health.ts';
@@ -14,7 +14,7 @@ import { wordingOf } from '../text/machine-words.ts';
 import { safetyText } from '../text/machines-text.ts';
 import { named } from '../../common/text/phrase.ts';
 
-/** With fewer machines, the loss of one leaves no majority. */
+/** The minimum number of machines at which a majority survives one failure. */
 const MACHINES_MIN = 3;
 
 /** A retried copy that has not failed for this long is taken to be making progress. */
@@ -29,7 +29,7 @@ export function availabilityFindings(seen: Observations): readonly Finding[] {
     ...(holds ?? []),
     ...(unavailable(status) ?? withoutWrites(status) ?? (holds === undefined ? replicas(status) : [])),
   ];
-  // Safety gets no finding if there are others, since those already explain why no machine may be lost.
+  // Report "not safe to lose a machine" only if there is no other finding, which would already explain the cause.
   return [...found, ...(found.length === 0 ? safety(status) : []), ...flappingFindings(seen)];
 }
 
@@ -39,7 +39,7 @@ export function lacksSlaves({ slaves, replicas: wanted }: Status): boolean {
   return usable.length < (wanted === 'all' ? slaves.length : wanted);
 }
 
-/** Reports copies that keep failing, as between slaves that were separated because they cannot reach each other. */
+/** Reports replica copies that keep failing, for example because two slaves cannot reach each other. */
 function stalled({ status, events, now }: Observations): readonly Finding[] {
   const last = events.findLast(({ kind }) => ['not-copied', 'copied', 'healthy'].includes(kind));
   if (status.state !== 'healing' || last?.kind !== 'not-copied') return [];
@@ -114,7 +114,9 @@ function replicas(status: Status): readonly Finding[] {
   return graceFindings(status) ?? [{ ...warning, text, advice }];
 }
 
-/** Within its rejoin grace, a dead slave is waited for. */
+/**
+ * Describes the healing partitions. If a slave is dead and nothing is being copied, they are waiting for its return.
+ */
 const changeText = ({ slaves, healing }: Status): string =>
   slaves.some(({ state }) => state === 'dead') && (healing.copiedBytes ?? 0) === 0
     ? 'short of a replica'
@@ -122,7 +124,7 @@ const changeText = ({ slaves, healing }: Status): string =>
 
 function safety(status: Status): readonly Finding[] {
   const { safety: said, machines = [] } = status;
-  // A dump has a finding of its own, whose advice may be to restart a machine.
+  // Say nothing while a dump is being loaded. That has its own finding, which may advise restarting a machine.
   if (said === undefined || said.isSafe || status.dump !== undefined) return [];
   const text = safetyText(status) ?? '';
   // A single machine is the operator's choice, so it only gets a note.

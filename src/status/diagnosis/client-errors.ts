@@ -5,7 +5,10 @@ import { counted } from '../../common/text/amounts.ts';
 import { type Finding, listed } from './finding.ts';
 import type { Observations } from './observations.ts';
 
-/** An error is reported from `FREQUENT_COUNT` replies on, and is a warning from `FREQUENT_SHARE` of all commands on. */
+/**
+ * An error code is reported once it has occurred `FREQUENT_COUNT` times, and becomes a warning if it affects at least
+ * `FREQUENT_SHARE` of all commands.
+ */
 const FREQUENT_COUNT = 100;
 const FREQUENT_SHARE = 0.01;
 
@@ -58,7 +61,7 @@ export function errorFindings({ status, events }: Observations): readonly Findin
   ];
 }
 
-/** `example`: the command and the client of the latest refusal. */
+/** The finding for CROSSSLOT errors. `example` names the command and the client of the latest error. */
 function crossSlot(count: number, example: string | undefined): Finding {
   return {
     level: 'warning',

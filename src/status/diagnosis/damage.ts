@@ -1,4 +1,4 @@
-/** Findings about data that is not what was written. */
+/** Findings about corrupted data, and about replicas that differ. */
 import type { Status } from '../../common/message/admin.ts';
 import { type Finding, listed } from './finding.ts';
 import {

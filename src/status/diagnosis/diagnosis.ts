@@ -1,6 +1,6 @@
 /**
- * From observations to findings. Status, `doctor`, dashboard and metrics all show what comes out here, so they cannot disagree.
- * Nothing here asks a server or a clock.
+ * Turns observations of a cluster into findings, as a pure function. The status, `doctor`, the dashboard and the
+ * metrics all show these findings, so they cannot disagree.
  */
 import { processReportsOf } from '../../common/message/process-reports.ts';
 import type { Status } from '../../common/message/admin.ts';
@@ -25,14 +25,14 @@ import { zoneFindings } from './zones.ts';
 import { sicknessFindings } from './sickness.ts';
 import { usersFindings } from './users.ts';
 
-/** A coordination server with less uptime than this may not have heard everybody yet. */
+/** Below this uptime, a coordination server may not have heard from all other processes yet. */
 const YOUNG_MS = 10_000;
 
 export interface Diagnosis {
   readonly headline: Headline;
   /** The most urgent finding is first. */
   readonly findings: readonly Finding[];
-  /** How far the archive reaches, if there is one. */
+  /** Says up to when writes have been archived. Absent if there is no archive. */
   readonly archived?: string;
 }
 
@@ -61,13 +61,13 @@ export function diagnose(seen: Observations): Diagnosis {
   return { headline: headlineOf(status, findings), findings, ...(archived !== undefined && { archived }) };
 }
 
-/** What clients notice comes first, an outage before all else. */
+/** A finding's sort key: outages first, then other problems that affect clients, then the rest by level. */
 function rankOf({ level, impact }: Finding): number {
   if (impact === undefined) return levels.indexOf(level);
   return impact.condition === 'read-only' || impact.condition === 'degraded' ? -1 : -2;
 }
 
-/** Whether the cluster has just started, and what it lacks may come in a moment. */
+/** Whether the cluster has just started, and has problems that may resolve themselves in a moment. */
 export function isStarting(status: Status): boolean {
   const { coordination, state, safety, zoneSafety, machines = [] } = status;
   if (coordination === undefined || coordination.uptimeMs >= YOUNG_MS) return false;

@@ -1,9 +1,9 @@
-/** What a diagnosis consists of. Programs read `level` and `check`, so these words must not change. */
+/** The types of a diagnosis' findings. Scripts and alerts read `level` and `check`, so their values must not change. */
 import type { ClusterState } from '../../common/message/admin.ts';
 
 /**
- * `error`: something is wrong now. `warning`: it is about to be, or applications suffer. `note`: worth knowing, but no
- * fault.
+ * `error`: something is broken now. `warning`: something is about to break, or applications are affected. `note`: for
+ * information only.
  */
 export const levels = ['error', 'warning', 'note'] as const;
 
@@ -45,7 +45,7 @@ export type Check = (typeof checks)[number];
 
 export type Condition = ClusterState | 'read-only' | 'starting' | 'unknown';
 
-/** What clients notice, in a word and in a sentence. */
+/** How clients are affected: a one-word `condition`, and a sentence that describes the `effect`. */
 export interface Impact {
   readonly condition: Condition;
   readonly effect: string;
@@ -54,7 +54,7 @@ export interface Impact {
 export interface Finding {
   readonly level: Level;
   readonly check: Check;
-  /** What is the matter. */
+  /** A description of the problem. */
   readonly text: string;
   /** What to do. */
   readonly advice: string;

@@ -1,4 +1,4 @@
-/** Findings about what keeps strangers out: the password, and certificates. */
+/** Findings about security: missing passwords, and expiring certificates. */
 import { counted } from '../../common/text/amounts.ts';
 import { type Finding, type Impact, listed } from './finding.ts';
 import { nameOf, type Observations, type NamedReport, namedReportsOf } from './observations.ts';
@@ -57,7 +57,8 @@ function certificate(report: NamedReport, now: number): readonly Finding[] {
 }
 
 /**
- * Notes servers whose reports lack password and certificate. `resources.ts` covers those that report nothing at all.
+ * Notes servers that do not report their password and certificate status. `resources.ts` covers servers that report
+ * nothing at all.
  */
 function unknown(living: readonly NamedReport[]): readonly Finding[] {
   const names = living.filter(({ usage }) => usage !== undefined && usage.guards === undefined).map(nameOf);

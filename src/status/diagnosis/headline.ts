@@ -1,4 +1,4 @@
-/** The first line of every report: what clients notice. */
+/** The first line of the status and of `doctor`, which says how clients are affected. */
 import type { Status } from '../../common/message/admin.ts';
 import { waitingText } from '../../common/text/waiting-text.ts';
 import { lacksSlaves } from './availability.ts';
@@ -9,7 +9,7 @@ export interface Headline extends Impact {
   readonly tone: 'good' | 'warn' | 'bad' | 'unknown';
 }
 
-/** A wait of this length counts as an outage, since a failover takes less. */
+/** A partition that has waited this long counts as an outage, since a normal failover is faster. */
 const STUCK_MS = 5_000;
 
 /** `findings` must be sorted, the most urgent first. */
@@ -48,7 +48,7 @@ function usualImpact(status: Status, hasProblems: boolean): Impact {
   const { state } = status;
   if (state === 'healthy' && !hasProblems)
     return { condition: state, effect: 'every key has all its replicas' };
-  // The state is `healing` while a machine is waited for, although nothing can be rebuilt.
+  // Show `degraded` instead of `healing` if there is no slave on which the missing replicas could be built.
   const condition = state === 'healing' && lacksSlaves(status) ? 'degraded' : state;
   return { condition, effect: 'reads and writes go on' };
 }

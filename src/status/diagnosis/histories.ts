@@ -4,15 +4,15 @@ import type { Finding } from './finding.ts';
 import { nameOf, type NamedReport, namedReportsOf, type Observations, whenText } from './observations.ts';
 
 /**
- * How long a forgotten machine's finding is shown: long enough to save its keys. No registration may ever come to end
- * it.
+ * How long the finding is shown for a machine that was removed with `forget`: long enough to rescue its keys. A limit
+ * is needed because the machine may never register again, which would otherwise clear the finding.
  */
 const FORGOTTEN_SHOWN_MS = 7 * 24 * 3_600_000;
 
 const ADVICE =
   'keep its directory, which may have the only copy, and see "two histories" in docs/emergencies.md';
 
-/** By slave, the refusals for another history that no registration has followed. */
+/** Each slave's last refusal for a diverged history, unless the slave has registered successfully since. */
 function historyRefusalsIn(events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterEvent> {
   const refusals = new Map<string, ClusterEvent>();
   for (const event of events) {
@@ -24,13 +24,16 @@ function historyRefusalsIn(events: readonly ClusterEvent[]): ReadonlyMap<string,
   return refusals;
 }
 
-/** A `piazza-server` whose slave was forgotten stays listed while it is in `--servers`. */
+/**
+ * Whether the refusal concerns this process. After a `forget`, a `piazza-server` that is still in `--servers` is listed
+ * without a slave, and is matched through its server or address.
+ */
 const isAbout = ({ slave, server, machine }: NamedReport, refusal: ClusterEvent): boolean =>
   slave === undefined
     ? server?.slave === refusal.slave || machine === refusal.address
     : slave.id === refusal.slave;
 
-/** The finding for a listed machine that is down. Undefined if it was not refused for its history. */
+/** The finding for a listed machine that is down because its history has diverged. Undefined for any other machine. */
 export function otherHistoryFinding(report: NamedReport, seen: Observations): Finding | undefined {
   const refusal = [...historyRefusalsIn(seen.events).values()].find((one) => isAbout(report, one));
   if (refusal === undefined && report.slave?.hasOtherHistory !== true) return undefined;
@@ -39,9 +42,7 @@ export function otherHistoryFinding(report: NamedReport, seen: Observations): Fi
   return { level: 'error', check: 'machines', text, advice: ADVICE, machine: report.machine };
 }
 
-/**
- * The findings for machines that are no longer listed. Forgetting a machine does not bring its writes into the cluster.
- */
+/** The findings for diverged machines that were removed with `forget`. The cluster still lacks their writes. */
 export function forgottenHistoryFindings(seen: Observations): readonly Finding[] {
   const listed = namedReportsOf(seen.status).filter(({ slave, isAlive }) => slave !== undefined || !isAlive);
   return [...historyRefusalsIn(seen.events)]

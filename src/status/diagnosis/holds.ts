@@ -13,7 +13,7 @@ const REASONS: Readonly<Record<string, readonly [why: string, risk: string]>> = 
   damaged: ['has damaged data', 'That loses what is damaged'],
 };
 
-/** Returns undefined if no failover is held. */
+/** The findings for failovers that wait for missing machines. Undefined if no failover is waiting. */
 export const holdFindings = (status: Status): readonly Finding[] | undefined =>
   status.holds?.map((hold) => findingOf(hold, status));
 
@@ -33,7 +33,7 @@ function findingOf({ reason, partitions, missing, present, leftMs }: Hold, statu
   };
 }
 
-/** Undefined if no rebuild waits for the end of a rejoin grace. */
+/** The findings for replica rebuilds that `--rejoin-grace` is delaying. Undefined if no rebuild is delayed. */
 export function graceFindings(status: Status): readonly Finding[] | undefined {
   const findings = status.slaves.flatMap(({ id, graceLeftMs }): readonly Finding[] => {
     if (graceLeftMs === undefined) return [];

@@ -1,4 +1,7 @@
-/** Findings about links between the slaves of a ring that lose packets. A slave that is an end of several is named as the cause. */
+/**
+ * Findings about links between slaves that lose packets. If several links do, and all have one slave in common, that
+ * slave is named as the cause.
+ */
 import { type Finding, listed } from './finding.ts';
 import type { Observations } from './observations.ts';
 

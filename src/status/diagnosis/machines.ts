@@ -1,4 +1,4 @@
-/** The machines of a `piazza-server` with one partition, which its operator knows as one Redis with replicas. */
+/** Presents a single-partition `piazza-server` cluster as its operator sees it: one Redis master with replicas. */
 import type { Status } from '../../common/message/admin.ts';
 import type { ProcessReport } from '../../common/message/process-reports.ts';
 
@@ -9,10 +9,13 @@ import type { ProcessReport } from '../../common/message/process-reports.ts';
 export const isOneRedis = ({ partitions, machines = [] }: Status): boolean =>
   partitions === 1 && machines.some(({ servers }) => servers.some(({ slave }) => slave !== undefined));
 
-/** Without a leader that has a quorum, the status is what was last written down: nobody knows who is alive or master. */
+/**
+ * Whether the cluster has a leader with a quorum. If not, the status shows only the last stored state, so liveness and
+ * roles are unknown.
+ */
 export function isLed({ journal, machines = [] }: Status): boolean {
   const servers = machines.flatMap((machine) => machine.servers);
-  // A leader of an earlier version names no servers.
+  // A leader of an older version does not list the servers in its status.
   const leads = servers.length === 0 || servers.some(({ state }) => state === 'leads');
   return leads && journal?.trouble === undefined;
 }
@@ -27,6 +30,6 @@ export function roleOf({ server, slave, isAlive }: ProcessReport, status: Status
   return slave.previous.partitions > 0 ? 'replica' : 'spare';
 }
 
-/** Whether the keys of this slave are known. The status has 0 for one that has not reported. */
+/** Whether this slave's key count is known. The status shows 0 keys for a slave that has not reported yet. */
 export const hasCounted = (slave: ProcessReport['slave'], status: Status): boolean =>
   isLed(status) && slave !== undefined && slave.state !== 'dead' && slave.commands !== undefined;

@@ -1,4 +1,6 @@
-/** Findings about what an operator has left undone: upgrades, dumps, moves, pauses and backups. */
+/**
+ * Findings about unfinished maintenance: upgrades, dump loading, data migrations, client pauses and overdue backups.
+ */
 import type { Status } from '../../common/message/admin.ts';
 import { durationText } from '../../common/text/amounts.ts';
 import { upgradePhrase } from '../text/upgrade-text.ts';

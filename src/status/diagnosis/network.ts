@@ -1,8 +1,8 @@
 /**
- * Findings about the ports of servers that are alive, as seen from where the doctor runs.
+ * Findings about the ports of live servers, as seen from the host that runs `piazza-client doctor`.
  *
- * A firewall may rightly hide ports from here, and so may a proxy or a container. So a port is only held against a server if
- * the same kind of port can be reached elsewhere, or the same port by TCP.
+ * A firewall, proxy or container may hide ports from this host on purpose. So an unreachable TCP port is a problem only
+ * if the same kind of port is reachable on another server, and a UDP port only if it is reachable by TCP.
  */
 import { type Finding, listed } from './finding.ts';
 import {

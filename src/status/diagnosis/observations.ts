@@ -15,7 +15,7 @@ export type Protocol = 'tcp' | 'udp';
 
 export interface Probe extends Address {
   readonly protocol: Protocol;
-  /** The address as the status spells it. */
+  /** The address exactly as it appears in the status. */
   readonly address: string;
 }
 
@@ -48,8 +48,8 @@ export const reachOf = ({ server, slave }: ProcessReport, { reaches }: Observati
 export const probeName = (protocol: Protocol, address: string): string => `${protocol} ${address}`;
 
 /**
- * The ports to probe, which are only those that the status names. `isLocal`: the cluster was reached at a loopback
- * address. If not, its loopback addresses belong to another machine, and are skipped.
+ * The ports to probe, taken from the status. `isLocal` means that the cluster was reached at a loopback address.
+ * Otherwise, loopback addresses in the status refer to another host, and are skipped.
  */
 export function probesOf(status: Status, isLocal: boolean): readonly Probe[] {
   const probe = (protocol: Protocol, address: string | undefined): readonly Probe[] => {
@@ -61,13 +61,13 @@ export function probesOf(status: Status, isLocal: boolean): readonly Probe[] {
     ...probe('tcp', slave?.address),
     ...probe('tcp', slave?.peerAddress),
     ...probe('tcp', server?.address),
-    // A version that does not report its usage does not answer by UDP either.
+    // Skip the UDP probe for servers that report no usage, since their older version does not answer it.
     ...probe('udp', usage && server?.address),
   ]);
 }
 
 export interface NamedReport extends ProcessReport {
-  /** The process as an operator knows it: a `piazza-server` by its port for clients. */
+  /** The process's name for operators. A `piazza-server` is named by its client address. */
   readonly name: string;
 }
 

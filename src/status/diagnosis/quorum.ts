@@ -1,4 +1,4 @@
-/** The finding of a cluster without a leader. Little else is known then. */
+/** The finding for a cluster without a leader, in which most other checks cannot run. */
 import { replicasAt } from '../../common/message/process-reports.ts';
 import { type Finding, type Impact, listed } from './finding.ts';
 import { otherHistoryFinding } from './histories.ts';
@@ -55,7 +55,7 @@ const adviceAbout = (silent: readonly NamedReport[]): string =>
   `start ${listed(silent.map(nameOf)) || 'the machines that are down'}, or mend the network. If they run, this server's log says why they refuse it. ` +
   `Only if they are gone for good${silent.length === 0 ? ', or most have lost their directories' : ''}: piazza-client force-quorum explains the way out`;
 
-/** Slaves go on without a leader, as long as they have all their replicas. */
+/** How clients are affected without a leader. Slaves keep serving, unless an unreachable machine holds replicas. */
 const impactWithout = (silent: readonly NamedReport[]): Impact =>
   silent.some(({ slave }) => slave !== undefined && replicasAt(slave) > 0)
     ? { condition: 'unavailable', effect: 'commands fail here, and nothing fails over' }

@@ -16,7 +16,7 @@ const PLENTY_BYTES = 5_120 * MIB;
 /** The least free space without a warning: twice the smallest reserve at which a slave refuses writes. */
 const FREE_BYTES_MIN = 256 * MIB;
 
-/** A start, the write-ahead log and the backlog together make fewer files than this. */
+/** The fewest free inodes without a warning: enough for the files of a start, the write-ahead log and the backlog. */
 const FREE_INODES_MIN = 200;
 
 /** A slower fsync gets a warning. This is several times what a spinning disk takes. */
@@ -26,7 +26,10 @@ const SLOW_FSYNCS_MIN = 5;
 
 const MEMORY_SHARE_MAX = 0.9;
 
-/** NTP keeps clocks far closer, and an offset is not measured more exactly on a busy network. */
+/**
+ * The clock offset that triggers a warning. NTP keeps clocks far closer, but smaller offsets cannot be measured
+ * reliably on a busy network.
+ */
 const CLOCK_OFFSET_MS_MAX = 1_000;
 
 export function resourceFindings({ status }: Observations): readonly Finding[] {
@@ -120,7 +123,10 @@ function maxmemory(report: NamedReport, status: Status): Finding | undefined {
   };
 }
 
-/** Offsets are from the leader's clock, which may be the wrong one. So each is compared with the median. */
+/**
+ * Reports skewed clocks. Offsets are measured against the leader's clock, which may itself be wrong, so each offset is
+ * compared with the median.
+ */
 function clocks(living: readonly NamedReport[]): readonly Finding[] {
   const offsetOf = ({ server, usage }: NamedReport): number | undefined =>
     server?.state === 'leads' ? 0 : usage?.clockOffsetMs;

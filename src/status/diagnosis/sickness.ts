@@ -1,4 +1,7 @@
-/** Findings about machines that the cluster has found to be sick. Damaged data and a full disk have their own. */
+/**
+ * Findings about sick machines, which run but have a bad disk, network or clock. Damaged data and full disks are
+ * covered by `damage.ts` and `resources.ts`.
+ */
 import type { Sickness } from '../../common/message/health.ts';
 import type { SlaveStatus } from '../../common/message/admin.ts';
 import { sicknessText } from '../text/sickness-text.ts';
@@ -31,7 +34,10 @@ export function sicknessFindings({ status }: Observations): readonly Finding[] {
   });
 }
 
-/** Whether writes wait for this slave's hung disk, because nobody has taken over: it is alone, or most disks hang. */
+/**
+ * Whether writes are blocked by this slave's hung disk. That happens when no other slave has taken over, because this
+ * is the only slave, or most disks hang.
+ */
 function holdsUpWrites(slave: SlaveStatus | undefined, all: readonly SlaveStatus[]): boolean {
   if (slave?.isHung !== true) return false;
   const members = all.filter(({ own, previous }) => own.partitions + previous.partitions > 0);

@@ -1,4 +1,4 @@
-/** Findings about configurations whose users differ from each other, or from those in force. */
+/** Findings about ACL users that differ between the servers' config files, or were changed at run time. */
 import { differingPhrase, overriddenText } from '../text/users-text.ts';
 import type { Finding } from './finding.ts';
 import type { Observations } from './observations.ts';

@@ -1,4 +1,4 @@
-/** Findings about zones, in a cluster that names any. */
+/** Findings about availability zones, if the cluster has zones configured. */
 import type { Status } from '../../common/message/admin.ts';
 import { zoneSafetyText, zonesIn } from '../text/machines-text.ts';
 import { type Finding, listed } from './finding.ts';

@@ -17,7 +17,7 @@ interface Copy extends IndexReport {
 }
 
 export interface IndexRow {
-  /** The master's copy, if it has reported one. */
+  /** The master's copy of the index, or a replica's if the master has not reported. */
   readonly index: IndexReport;
   /** Names the members whose copies are not ready. */
   readonly stateText: string;

@@ -1,7 +1,7 @@
-/** The voters of the metadata log (journal), in words for people. */
+/** Describes the metadata log's leader and voters (replicas) for operators. */
 import type { Keeping } from '../../common/message/admin.ts';
 
-/** The name of a coordination server and its directory in messages. `address` is given if there are several servers. */
+/** A coordination server's name in messages. `address` is given if there are several servers. */
 export const serverName = (address?: string): string =>
   address === undefined ? 'the coordination server' : `coordination server ${address}`;
 

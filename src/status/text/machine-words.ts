@@ -1,6 +1,6 @@
 /**
- * Renders phrases and events for people. A cluster that acts as one Redis calls each machine by its address for
- * clients.
+ * Renders messages ("phrases") and events for operators. If the cluster acts as a single Redis, the names of slaves and
+ * coordination servers are replaced by their machine's client address.
  *
  *     slave 10.0.0.1-6379, coordination server 10.0.0.1:16379   ──►   10.0.0.1:6379
  *
@@ -14,7 +14,7 @@ import { joined, named, partsOf, type Phrase, phrase, ringText } from '../../com
 
 export type Wording = (said: Phrase) => string;
 
-/** The renderer for this cluster's phrases. Those of a ring are left as they are. */
+/** The renderer for this cluster's phrases. Names are left unchanged unless the cluster acts as a single Redis. */
 export function wordingOf(status: Status | undefined): Wording {
   if (status === undefined || !isOneRedis(status)) return ringText;
   const machines = machinesByName(status);
@@ -35,7 +35,10 @@ const machinesByName = (status: Status): ReadonlyMap<string, string> =>
     }),
   );
 
-/** An event of an earlier version has no parts, and only its slave is known to be a name. */
+/**
+ * An event's text as a phrase. Events from older versions have only plain text, in which just the slave's id is marked
+ * as a name.
+ */
 export const phraseOf = ({ parts, text, slave }: ClusterEvent): Phrase =>
   parts ??
   joined(

@@ -2,10 +2,10 @@
 import type { Safety, Status } from '../../common/message/admin.ts';
 import { wordingOf } from './machine-words.ts';
 
-/** Says whether it is safe to lose a machine. Undefined if the server is of an earlier version, and does not tell. */
+/** Says whether it is safe to lose a machine. Undefined if the server's version does not report that. */
 export const safetyText = (status: Status): string | undefined => lossText(status, status.safety, 'machine');
 
-/** Says whether it is safe to lose a zone. Undefined if the server does not tell, or no zone is named. */
+/** Says whether it is safe to lose a zone. Undefined without zones, or if the server's version does not report that. */
 export const zoneSafetyText = (status: Status): string | undefined =>
   lossText(status, status.zoneSafety, 'zone');
 
@@ -17,7 +17,7 @@ function lossText(status: Status, safety: Safety | undefined, what: string): str
     : `not safe to lose a ${what}: ${wordingOf(status)(parts ?? why)}`;
 }
 
-/** The zones that the programs of a cluster, or of some machines, name. */
+/** The distinct zones of the given slaves and coordination servers. */
 export function zonesIn({ slaves, machines = [] }: Pick<Status, 'slaves' | 'machines'>): readonly string[] {
   const programs = [...slaves, ...machines.flatMap(({ servers }) => servers)];
   return [...new Set(programs.flatMap(({ zone }) => zone ?? []))];

@@ -1,6 +1,6 @@
 /**
- * The tables of the status. A cluster that acts as one Redis lists its machines; a ring lists its slaves, and where
- * they run.
+ * The tables of the status. A cluster that acts as a single Redis gets a table of machines. Any other cluster gets a
+ * table of slaves, and a table of the machines that they run on.
  *
  *     MACHINE        ROLE    KEYS  CLIENTS  MEMORY    DISK FREE
  *     10.0.0.1:6379  master  1234  12       81.0 MiB  40.2 GiB
@@ -37,7 +37,7 @@ const COLORS: Readonly<Record<SlaveState | ServerState | Role, Color>> = {
   unknown: 'dim',
 };
 
-/** The event loop lag from which a slave gets a note. */
+/** The event-loop lag at which a slave's row shows a warning. */
 const LAG_MS_MIN = 100;
 
 /** An undefined cell is unknown or empty. A column that is `false` is left out. */

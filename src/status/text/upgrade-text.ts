@@ -1,4 +1,4 @@
-/** Says how far an upgrade is. */
+/** Describes the progress of a rolling upgrade. */
 import type { Status } from '../../common/message/admin.ts';
 import { joined, named, type Phrase, phrase } from '../../common/text/phrase.ts';
 

@@ -1,4 +1,7 @@
-/** What status, log and `doctor` say about users that are not simply those of the configuration. */
+/**
+ * The warnings in the status, the log and `doctor` when ACL users differ between servers' config files, or were changed
+ * at run time.
+ */
 import type { UsersStatus } from '../../common/message/admin.ts';
 import { joined, named, type Phrase, phrase } from '../../common/text/phrase.ts';
 
