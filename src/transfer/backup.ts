@@ -1,10 +1,10 @@
 /**
- * Writes all keys as a Redis dump, while clients write, and with them the search indexes, the functions and the users.
+ * Writes an online backup as a Redis dump: all keys, search indexes, functions and users.
  *
- * Each partition is as it was at one instant during the command, with everything that was acknowledged before it began
- * (docs/guarantees.md). If it is exact, all partitions are as they were at the same instant. The file appears under its name when it is
- * complete. While a partition is lost, a backup fails, unless it is made --without-lost. Damaged data makes it fail, too,
- * unless it is made with --salvage.
+ * Each partition is a snapshot taken during the backup, and includes every write acknowledged before the backup began
+ * (docs/guarantees.md). With `isExact`, all snapshots are from the same instant. The file gets its final name only when
+ * it is complete. A backup fails on a lost partition unless --without-lost is given, and on damaged data unless
+ * --salvage is given.
  */
 import { randomBytes } from 'node:crypto';
 
@@ -27,17 +27,19 @@ import { type Plan, Snapshots } from './snapshot/snapshots.ts';
 /** The version of Redis whose commands Piazza has. */
 const REDIS_VERSION = '7.0.0';
 
-/** The maximum number of attempts. A backup starts over if a change of owner tears a snapshot. */
+/** The maximum number of attempts. A backup starts over if a partition changes owner while its snapshot is read. */
 const TRIES = 3;
 
 export interface BackupOptions {
   readonly isExact: boolean;
-  /** Whether to go on without partitions that are lost, and with what is intact of damaged ones. */
+  /**
+   * `mayMiss` allows skipping lost partitions. `maySalvage` allows saving only the intact keys of damaged partitions.
+   */
   readonly mayMiss: boolean;
   readonly maySalvage: boolean;
   readonly hasUsers: boolean;
   readonly family: Family | undefined;
-  /** In bytes per second; 0: as fast as it goes. */
+  /** The rate limit in bytes per second, or 0 for none. */
   readonly rate: number;
 }
 
@@ -84,7 +86,7 @@ async function make(
   lost: LostPartitions,
   options: BackupOptions & Pick<Plan, 'salvaged'>,
 ): Promise<Made> {
-  // Before the file is touched, so that a refusal leaves no file behind.
+  // Query the cluster before opening the file, so that a refusal leaves no file behind.
   const total = await totalOf(context);
   const { partitions } = await context.cluster.ring(context.call);
   const users = options.hasUsers ? await usersField(context) : {};
@@ -119,7 +121,7 @@ async function make(
       await sink.abandon();
       const mayBeginAnew = error instanceof TornSnapshot || (await lost.isBehind(error, partitions));
       if (!mayBeginAnew) throw error;
-      // In a pipe, a second dump would follow a part of the first.
+      // A pipe cannot be truncated, so a retry would append a second dump to the partial first one.
       if (sink.truncate === undefined || tries === TRIES)
         throw new RefusedError('TRYAGAIN', 'a partition changed its owner while it was read: begin again');
     }

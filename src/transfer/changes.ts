@@ -1,4 +1,4 @@
-/** Lets tasks wait until something else has changed. */
+/** A condition variable for async tasks. */
 export class Changes {
   readonly #waiting = new Set<() => void>();
 
@@ -6,7 +6,9 @@ export class Changes {
     for (const check of this.#waiting) check();
   }
 
-  /** Resolves with true as soon as the condition holds at a change, or with false when the signal aborts. */
+  /**
+   * Resolves with true once `holds()` is true (checked now and at each `notify`), or with false when the signal aborts.
+   */
   until(holds: () => boolean, signal: AbortSignal): Promise<boolean> {
     return new Promise((resolve) => {
       const check = (): void => {

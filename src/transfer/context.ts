@@ -1,4 +1,6 @@
-/** All that a transfer can touch, as interfaces. The command line and `piazza-server` each provide it, and tests replace it. */
+/**
+ * Interfaces for all I/O of a transfer. The command line and `piazza-server` each implement them, and tests use fakes.
+ */
 import type { CallOptions, ConnectOptions, PiazzaClient } from '../client/client.ts';
 import type { Connector, ConnectionTarget } from '../client/io/own-connection.ts';
 
@@ -18,7 +20,7 @@ export interface KeptSource {
   close(): Promise<void>;
 }
 
-/** A file being written. It appears under its name when it is complete, or not at all. */
+/** A file being written. It gets its final name only when it is complete. */
 export interface Sink {
   /** Resolves when there is room for more. */
   write(bytes: Buffer): Promise<void>;
@@ -46,7 +48,10 @@ export interface World extends Pick<Connector, 'repliesTo'> {
   /** Resolves early, without an error, when the signal aborts. */
   sleep(ms: number, signal: AbortSignal): Promise<void>;
   connect(options: ConnectOptions): Promise<Cluster>;
-  /** '-' is standard output. Rejects with a `UsageError` if it cannot be opened. `isPrivate`: only its owner may read it. */
+  /**
+   * Opens an output file, or standard output for '-'. Rejects with a `UsageError` on failure. With `isPrivate`, only
+   * the file's owner may read it.
+   */
   openSink(path: string, isPrivate?: boolean): Promise<Sink>;
 }
 

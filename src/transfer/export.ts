@@ -26,7 +26,7 @@ const FIRST = '0';
 
 /** Resolves with the number of keys. */
 export async function exportKeys(context: Context, path: string): Promise<number> {
-  // Before the file is touched, so that a refusal leaves no file behind.
+  // Query the cluster before opening the file, so that a refusal leaves no file behind.
   const total = await totalOf(context);
   const libraries = await librariesFor('export', context);
   const sink = await context.world.openSink(path, true);
@@ -59,7 +59,7 @@ async function* recordsOf(context: Context, words: SnapshotWords): AsyncGenerato
     }
   } catch (error) {
     if (!(error instanceof RefusedError) || error.code === 'CLUSTERDOWN') throw error;
-    // The snapshot has a database that a disabled command makes unreadable.
+    // A command needed to read one of the databases is disabled (`rename-command`), so do not fall back to a scan.
     if (hasBegun && isDisabled(error.message)) throw error;
     if (hasBegun) context.world.complain(`${error.message}; the export goes on by scan, and repeats keys`);
     yield 'torn';

@@ -49,7 +49,7 @@ class Load {
   #complaint: string | undefined;
   /** The number of keys passed to the loader. */
   #taken = 0;
-  /** The value in several lines that is being read, and the number of its next part. */
+  /** The multi-line value being read, and the index of its next part. */
   #open: { readonly name: Key; readonly next: number } | undefined;
   /**
    * The first line number of each unfinished multi-line value. After a failover, an export restarts such a value from
@@ -91,7 +91,7 @@ class Load {
     }
   }
 
-  /** Returns false to stop. */
+  /** Imports one line. Returns false if the import must stop. */
   async #take(line: Buffer): Promise<boolean> {
     if (this.#context.call.signal.aborted) return false;
     if (!isUtf8(line)) {
@@ -137,7 +137,10 @@ class Load {
     }
   }
 
-  /** An index of the same name is replaced, and keeps its aliases. Returns false to stop. */
+  /**
+   * Loads the pending `search` lines. An index of the same name is replaced, and keeps its aliases. Returns false if
+   * the import must stop.
+   */
   async #loadCatalog(): Promise<boolean> {
     const refusal = await loadCatalog(this.#context, this.#catalog.splice(0), 'replace');
     if (refusal !== undefined)
@@ -145,7 +148,7 @@ class Load {
     return refusal === undefined;
   }
 
-  /** Returns false to stop. */
+  /** Passes one line's records to the loader. Returns false if the import must stop. */
   async #put(records: readonly Item[]): Promise<boolean> {
     const { world } = this.#context;
     const last = records.at(-1);

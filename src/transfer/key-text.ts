@@ -1,4 +1,4 @@
-/** A key as a message names it: quoted and escaped, and with its database unless that is 0. */
+/** Formats a key for a message: quoted and escaped, and followed by its database if that is not 0. */
 import { type Key, keyBytes } from '../common/ids.ts';
 import { quoted } from '../common/text/quoted.ts';
 

@@ -51,7 +51,7 @@ export type Kind = keyof typeof kinds;
 
 export const MISSING = 'key of a missing database';
 
-/** Undefined if the record can be stored, as far as that does not depend on the cluster. */
+/** The reason why no Piazza can store the record, or undefined. Limits of a particular cluster are not checked. */
 export function misfitOf({ database, key, type, value, isKeyTooLong }: DumpRecord): Kind | undefined {
   if (database >= DATABASES_MAX) return MISSING;
   if (isLacking(type)) return type;
@@ -59,7 +59,9 @@ export function misfitOf({ database, key, type, value, isKeyTooLong }: DumpRecor
   return value === undefined ? 'value of more than 128 MiB' : undefined;
 }
 
-/** Whether the only problem is size. A restore of strings only must not drop a string for that reason. */
+/**
+ * Whether the only problem is size. A strings-only restore may skip other types, but must not skip an oversized string.
+ */
 export const isTooLarge = (kind: Kind): boolean =>
   kind === 'value of more than 128 MiB' ||
   kind === 'key of more than 64 KiB' ||

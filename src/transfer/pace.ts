@@ -1,6 +1,6 @@
 /** Measures how fast a number has been shrinking lately, and estimates when it will reach zero. */
 
-/** Long enough to even out work that comes in batches, short enough to notice a change. */
+/** The length of the sliding window: long enough to smooth out batches, short enough to notice a change. */
 const MEASURED_MS = 10_000;
 
 interface Sample {
@@ -11,14 +11,14 @@ interface Sample {
 export class Pace {
   #samples: Sample[] = [];
 
-  /** Adds what is left now. If it is more than before, something new has begun, and measuring starts again. */
+  /** Records the amount of work left. An increase means that new work has begun, and resets the measurement. */
   add(atMs: number, left: number): void {
     const before = this.#samples.at(-1);
     if (before !== undefined && left > before.left) this.#samples = [];
     this.#samples = [...this.#samples.filter((sample) => atMs - sample.atMs <= MEASURED_MS), { atMs, left }];
   }
 
-  /** Undefined while nothing is known. */
+  /** The recent rate of decrease, or undefined until a decrease has been measured. */
   get perSecond(): number | undefined {
     const [first] = this.#samples;
     const last = this.#samples.at(-1);

@@ -15,14 +15,14 @@ export interface Part extends Contents {
 
 export type Unpacked =
   | { readonly kind: 'string'; readonly value: Buffer }
-  /** Each part is decoded when its turn comes. */
+  /** The parts are decoded lazily, during iteration. */
   | { readonly kind: 'parts'; readonly count: number; readonly parts: Iterable<Part> }
   /** A value that Piazza cannot hold. `what` is a noun phrase for messages. */
   | { readonly kind: 'unknown'; readonly what: string };
 
 /**
- * The maximum number of texts in a part. Each is an object once decoded, and takes the owner some microseconds to
- * store.
+ * The maximum number of strings (members, fields or values) in a part. Each becomes an object when decoded, and takes
+ * the server a few microseconds to store.
  */
 export const TEXTS_MAX = 8_192;
 

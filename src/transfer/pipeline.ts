@@ -12,7 +12,8 @@ import type { CatalogItem } from '../redis/rdb/indexes/catalog-item.ts';
 export type Contents = readonly KeyRecord[] | { readonly catalog: readonly CatalogItem[] };
 
 /**
- * Records, or a marker: the records since the previous marker are a `whole` partition, or come from a `torn` snapshot.
+ * Records, or a marker about the records since the previous marker. `whole`: they complete a partition. `torn`: their
+ * snapshot was interrupted.
  */
 export type RecordBatch = Contents | 'whole' | 'torn';
 

@@ -1,9 +1,9 @@
 /**
  * Stores every key of a Redis dump.
  *
- * The dump is read twice. First it is checked as a whole, so that nothing is written if it is damaged, or has what cannot be
- * stored. Every key gets its value in one write that may be repeated, so a restore that stopped may be run again. With --check, it
- * ends after the first reading, and needs no cluster.
+ * The dump is read twice. The first pass validates all of it, so that nothing is written if the dump is damaged or
+ * contains unsupported data. The second pass writes each key atomically and idempotently, so an interrupted restore can
+ * be run again. With --check, only the first pass runs, and no cluster is needed.
  */
 import { counted } from '../common/text/amounts.ts';
 import { DumpError } from '../redis/rdb/dump-error.ts';
@@ -103,7 +103,7 @@ export class Restore {
   /** The dump's users, which are added after all keys. */
   #users: Buffer | undefined;
   #expired = 0;
-  /** Why the file cannot be read to its end, although it was checked. */
+  /** The error message if the second pass cannot read the whole file, although the first pass could. */
   #complaint: string | undefined;
 
   constructor(context: Context, name: string, source: KeptSource) {
@@ -195,7 +195,7 @@ export class Restore {
     return this.#users === undefined ? `${this.#name} has no users, so --users is of no use` : undefined;
   }
 
-  /** Reads the whole file, and says why it cannot be restored. */
+  /** Validates the whole file. Returns the reason if it cannot be restored. */
   async #check(options: RestoreOptions): Promise<string | undefined> {
     const { call } = this.#context;
     const stopping = new Misfits();
@@ -251,8 +251,8 @@ export class Restore {
   }
 
   /**
-   * False if the dump could not be read to its end. Losing keys that cannot even be named is a failure, also with
-   * --partly.
+   * False if the dump could not be read to its end. That is a failure even with --partly, since the missing keys cannot
+   * be listed.
    */
   get #done(): boolean {
     return this.#reader.unknown === undefined;
@@ -290,7 +290,7 @@ export class Restore {
     }
   }
 
-  /** Returns false to stop. */
+  /** Writes or skips one record. Returns false if the restore must stop. */
   async #take(record: DumpRecord, options: RestoreOptions, loader: Loader): Promise<boolean> {
     if (record.isRest !== true) this.#isTaken = false;
     else if (!this.#isTaken) return true; // The value's first part was left out.

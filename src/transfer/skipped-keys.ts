@@ -1,7 +1,7 @@
 /** The keys that `--skip` leaves out, and the search indexes of `--skip-index`. Patterns are those of KEYS, and are compared byte by byte. */
 import { matchesExactly } from '../redis/commands/glob.ts';
 
-/** `key` has one character for each byte. */
+/** `key` is a latin1 string (one character per byte). */
 export type IsSkipped = (key: string) => boolean;
 
 /** Marks index patterns, which share a list with key patterns. No command-line argument can contain this character. */

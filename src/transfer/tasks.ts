@@ -1,4 +1,4 @@
-/** Tasks that run side by side, and end together. */
+/** Helpers for running concurrent tasks, and cancelling them together. */
 import { setMaxListeners } from 'node:events';
 
 import type { Context } from './context.ts';

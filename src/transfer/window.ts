@@ -7,8 +7,8 @@
 import type { Key } from '../common/ids.ts';
 
 /**
- * The maximum number of writes in flight. Servers batch concurrent writes, so more are cheaper, but they allow only
- * about twice this number for all clients together.
+ * The maximum number of writes in flight. More would be cheaper, since servers batch concurrent writes. But a server
+ * allows only about twice this number across all its clients.
  */
 const WRITES_MAX = 512;
 

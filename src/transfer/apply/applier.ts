@@ -1,10 +1,11 @@
 /**
- * Applies the spool of one source to Piazza: the dump, and then the stream for as long as it grows.
+ * Applies one source's spool (the local copy of what that Redis has replicated) to Piazza: first the dump, then the
+ * replication stream for as long as it grows.
  *
  *     spool ─► `dump-passes.ts`, `stream-reader.ts` ─► `partition-queues.ts` ─► `batch-sender.ts` ─► PIAZZA APPLY
  *
- * The applier stores no state itself. At each start it reads the applied offsets, reads the spool from its resume
- * point, and skips what the applied offsets cover.
+ * The applier stores no state itself. Each partition stores an *applied offset*: how much of the spool it has
+ * committed. At each start the applier reads the spool from its resume point, and skips what these offsets cover.
  *
  * Invariant: the resume point is at or below all applied offsets. So an applied offset below it shows that a partition has lost its data.
  */
@@ -46,9 +47,11 @@ export interface ApplyOptions {
   readonly onCommit?: () => void;
   /** By default, derived from the numbers of partitions and sources. */
   readonly limits?: QueueLimits;
-  /** The bytes in one sweep of `SlotOrder`. Must not change across restarts. */
+  /** The size of `SlotOrder`'s sorting window, in bytes. Must not change across restarts. */
   readonly sweepBytes?: number;
-  /** The spool's format decides which commands store a record, and so their positions. */
+  /**
+   * The spool's format version. It decides which commands are generated for a dump record, and hence their positions.
+   */
   readonly format?: SpoolFormat;
 }
 
@@ -101,8 +104,8 @@ export class Applier {
   }
 
   /**
-   * The number of stale keys. They are copied repeatedly, so they may be incomplete at the target, whatever the offset
-   * says.
+   * The number of stale keys: keys that must be copied from the source because a command on them was not applied. They
+   * may be incomplete at the target, regardless of `progress.offset`.
    */
   get staleKeys(): number {
     return this.#stale.size;
@@ -245,8 +248,8 @@ export class Applier {
   }
 
   /**
-   * First waits for all applied offsets to catch up, so that a restart repeats at most these commands, and no earlier
-   * ones.
+   * Runs FUNCTION commands from the stream. Waits for all applied offsets to catch up first, so that a restart repeats
+   * at most these commands, and no earlier ones.
    */
   async #onFunctions(
     api: MoveApi,

@@ -14,7 +14,7 @@ export interface Sending {
   readonly source: string;
   readonly signal: AbortSignal;
   nowMs(): number;
-  /** While this holds, no batch is sent. */
+  /** No batch is sent while this returns true. */
   isHeld(): boolean;
   onAnswer(): void;
   /**
@@ -50,7 +50,7 @@ export class BatchSender {
     return this.until(() => !this.queues.isFull);
   }
 
-  /** Resolves when all applied offsets have reached what was read. */
+  /** Resolves when every partition has committed everything that was read from the spool. */
   untilSettled(): Promise<void> {
     return this.until(() => this.queues.isSettled);
   }
@@ -94,7 +94,10 @@ export class BatchSender {
   }
 }
 
-/** The source has executed the command, so skipping it would make the data diverge. */
+/**
+ * The fatal error for a refused command. The source has executed the command, so skipping it would make the data
+ * diverge.
+ */
 function refused({ commands }: Batch, index: number, error: string): ApplyError {
   const command = commands[index];
   invariant(command !== undefined, 'only a command of the batch can fail');

@@ -1,7 +1,8 @@
 /**
- * Writes commands that come from no spool, through the same queues and batches as those of a spool.
+ * Writes arbitrary commands to the cluster, reusing the queues and batching that apply a replication stream.
  *
- * A position here is a count of commands, and no later start resumes from it. `MoveApi.write` keeps the cluster's applied offsets.
+ * A position here is just a count of commands, and is never used to resume after a restart. The applied offsets that
+ * the cluster stores are managed by `MoveApi.write`.
  */
 import { setMaxListeners } from 'node:events';
 
@@ -20,12 +21,12 @@ interface Writing<Origin> {
   onRefused(origin: Origin, error: string, command: Part): void;
 }
 
-/** `Origin`: what the caller needs to name a refused command. */
+/** `Origin` is what the caller attaches to each command, to identify the command if it is refused. */
 export class BatchWriter<Origin extends object> {
   readonly #writing: Writing<Origin>;
   readonly #queues: PartitionQueues;
   readonly #sender: BatchSender;
-  /** The origins of the last commands, from the oldest that is not committed. */
+  /** The origin of each command, starting with the oldest uncommitted command. */
   readonly #origins = new Deque<Origin>();
   #position = 0;
 
@@ -58,7 +59,7 @@ export class BatchWriter<Origin extends object> {
     return this.#queues.isFull;
   }
 
-  /** Queues a command. Sending begins when somebody waits. */
+  /** Queues a command. Sending starts with the next `untilRoom` or `untilCommitted`. */
   add(partition: number, command: Part, origin: Origin): void {
     this.#position += 1;
     this.#origins.push(origin);

@@ -1,4 +1,7 @@
-/** The two passes over the dump of a spool: one that checks all of it and writes nothing, and one that copies it. */
+/**
+ * The two passes over the dump that a source has sent: the first validates it without writing, and the second copies
+ * it.
+ */
 import { key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { slotOf } from '../../common/slot.ts';
@@ -126,7 +129,7 @@ export class DumpPass {
     if (lack !== undefined) throw new ApplyError(`the dump ${lack}`);
   }
 
-  /** Also counts the key, as wanted or as skipped. */
+  /** Whether `--skip` lets the record through. Also counts its key, as wanted or as skipped. */
   #isWanted(record: DumpRecord): boolean {
     if (isLibrary(record)) return true;
     const isSkipped = this.#deps.isSkipped(key(record.key));

@@ -1,4 +1,4 @@
-/** Commands that a source replicates as they were sent, although their result depends on who runs them. */
+/** Detects commands that Redis replicates verbatim, but that may give a different result in Piazza. */
 import { isWord } from '../../redis/commands/parse/word.ts';
 import type { Part } from '../../redis/commands/part.ts';
 
@@ -8,7 +8,7 @@ const GEO_SEARCHES = new Set(['geosearchstore', 'georadius', 'georadiusbymember'
 export function isInexact({ spec: { name }, args }: Part): boolean {
   // BY and GET patterns read keys that the command does not name, and the order of equal weights is undefined.
   if (name === 'sort') return args.slice(2).some((word) => isWord(word, 'by') || isWord(word, 'get'));
-  // The classes of Redis' patterns, such as `\w`, go beyond ASCII.
+  // In Redis' regular expressions, character classes such as `\w` also match non-ASCII characters.
   if (name.startsWith('json.') && args.some((word) => word.includes('=~'))) return true;
   // With FPHA, Redis rounds the numbers in arrays, and Piazza does not.
   if (name === 'json.set') return args.slice(4).some((word) => isWord(word, 'fpha'));

@@ -1,15 +1,17 @@
 /**
- * The commands that were read from a spool and are not committed yet, by partition, and the batches in which they go.
+ * Per-partition queues of the commands that were read from a source but are not committed yet, and their batching.
  *
  *     add, add, endAt(position) ─► a queue for each partition ─► take ─► a batch ─► onAppliedOffset
  *
- * A command stays in its queue until its partition's applied offset has reached it. So it does not matter whether the applied offset
- * was moved by this batch, by an earlier attempt whose answer was lost, or by a late batch of an earlier start.
+ * A command stays queued until its partition's applied offset (the position committed there) reaches the command's end.
+ * So it does not matter what advanced the offset: this batch, an attempt whose reply was lost, or a delayed batch from
+ * before a restart.
  *
  * Invariants (protocol T5)
  *   1. A queue has its partition's commands that end after its applied offset, up to the position that was read,
  *      unless they are withdrawn.
- *   2. A batch has all commands of its partition between `from` and `to`. So those of one MULTI, which end together, stay together.
+ *   2. A batch has all commands of its partition between `from` and `to`. The commands of one MULTI share an end
+ *      position, so they are never split.
  *   3. A partition has at most one batch in flight.
  */
 import { invariant } from '../../common/invariant.ts';
@@ -43,7 +45,7 @@ export interface QueueLimits {
   readonly windowBytes: number;
 }
 
-/** What a command takes in memory besides its bytes. */
+/** The memory overhead of a queued command, in bytes. */
 const COMMAND_BYTES = 160;
 
 /**
@@ -69,7 +71,10 @@ export const limitsFor = (partitions: number, sources: number): QueueLimits => (
   windowBytes: Math.max(3 * MIB, Math.min(partitions * MIB, WINDOW_BYTES_MAX / sources)),
 });
 
-/** A slave takes far longer for a megabyte of elements than for one of strings. */
+/**
+ * The estimated cost of a command. A slave takes far longer to store a megabyte of collection elements than a megabyte
+ * of strings.
+ */
 const weightOf = ({ spec }: Part, bytes: number): number => (spec.name === 'set' ? bytes : 8 * bytes);
 
 interface Queued {
@@ -126,7 +131,7 @@ export class PartitionQueues {
     return this.#queues.length;
   }
 
-  /** All that ends at or before this position is committed. */
+  /** Every command that ends at or before this position is committed. */
   get committed(): number {
     return this.#oldest?.start ?? this.#position;
   }
@@ -149,7 +154,7 @@ export class PartitionQueues {
     return this.appliedOffsetMin >= this.#position;
   }
 
-  /** The command's words are copied, unless it is packed. */
+  /** Adds a command. Its arguments are copied, unless it is already `Packed`. */
   add(partition: number, part: Part): void {
     const command = this.#packer.pack(part);
     const bytes = command.to - command.from;
@@ -174,7 +179,7 @@ export class PartitionQueues {
     this.#open = [];
   }
 
-  /** The next batch that is due. The oldest commands go first, since they hold up the window. */
+  /** The next batch that is due. The oldest commands go first, since `windowBytes` is counted from them. */
   take(nowMs: number): Batch | undefined {
     if (this.#busy >= this.#limits.batchesMax) return undefined;
     const queue = this.#longestWaiting(false) ?? this.#idleAndDue(nowMs);
@@ -185,7 +190,7 @@ export class PartitionQueues {
     return this.#batchOf(queue);
   }
 
-  /** The answer to a batch: the applied offset that the partition has now. */
+  /** Handles the reply to a batch, which carries the partition's new applied offset. */
   onAppliedOffset(partition: number, appliedOffset: number): void {
     const queue = this.#queueOf(partition);
     invariant(queue.isBusy, 'only a batch is answered');

@@ -3,8 +3,9 @@
  *
  *     0 ── commands of the dump, as `slot-order.ts` gives them ── STREAM_START ── replication offsets ──►
  *
- * A partition's applied offset is a position: all that ends at or before it was applied there. Positions do not depend on the pieces in
- * which the spool is read. Those of the dump do depend on which keys are skipped, so a move with another `--skip` begins anew.
+ * A partition's applied offset is a position: the partition has applied every command that ends at or before it.
+ * Positions do not depend on how the input is chunked. Positions in the dump do depend on which keys are skipped, so
+ * changing `--skip` restarts the move.
  */
 
 /** The first position of the stream. Leaves room for six petabytes of stream. */

@@ -3,9 +3,9 @@
 export interface ApplyProgress {
   /** The dump is read twice: nothing is written before all of it was checked. */
   readonly phase: 'checking' | 'copying' | 'following';
-  /** How much of the dump was read in this phase. */
+  /** The bytes of the dump read in this phase. */
   readonly dumpBytes: number;
-  /** All up to this replication offset is committed in all partitions. Undefined before `following`. */
+  /** The replication offset up to which all partitions have committed. Undefined before `following`. */
   readonly offset: number | undefined;
   /** Keys read from the dump in this phase, including those that an earlier run has stored. */
   readonly keys: number;

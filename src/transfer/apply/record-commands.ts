@@ -1,8 +1,10 @@
 /**
- * The commands that store a record of a dump. A large value goes straight to its key, part by part: nobody reads it before the move
- * ends, and applied offsets see to it that each part is added once.
+ * The commands that store a record of a dump. A large value is written directly to its key, part by part. This is safe
+ * because no client reads the key before the move ends, and the partition's applied offset ensures that each part is
+ * added only once.
  *
- * Invariant: a record gives the same commands in the same order at each start, since their positions are their numbers.
+ * Invariant: a record yields the same commands in the same order in every run, since progress is saved as a count of
+ * commands.
  */
 import { invariant } from '../../common/invariant.ts';
 import { EMPTY } from '../../common/util/empty.ts';

@@ -1,8 +1,8 @@
 /**
- * To which partitions a command of the stream goes, and what `--skip` leaves of it.
+ * Routes a replicated command to its partitions, leaving out the keys that match `--skip`.
  *
- * Commands that do the same to each of their keys are divided. Any other must have all its keys in one partition, as it must when the
- * application sends it to Piazza itself.
+ * Commands that treat each key independently (DEL, MSET) are split by partition. Any other command must have all its
+ * keys in one partition, just as when a client sends it to Piazza.
  */
 import { isSwapdb } from '../../redis/types/generic/swap.ts';
 import { type Key, key } from '../../common/ids.ts';

@@ -1,8 +1,9 @@
 /**
- * Brings the commands of a dump roughly into the order of their slots, in bounded memory, as an elevator does with requests to a disk.
+ * Sorts the commands of a dump roughly by slot, in bounded memory, like a disk's elevator scheduler.
  *
- * A table is sorted by slot. In the order of a dump, nearly each key would dirty a page of its own at every replica. So commands wait
- * by slot, and a cursor sweeps through the slots of all partitions side by side, as fast as commands are added.
+ * Tables are sorted by slot, so in dump order nearly every key would dirty a separate page on every replica. Commands
+ * are therefore buffered per slot, and released by a cursor that sweeps the slots of all partitions in parallel. The
+ * cursor advances in proportion to the bytes added.
  *
  * Invariants
  *   1. The commands of a slot keep their order.
@@ -22,7 +23,7 @@ import { type Packed, Packer } from '../../redis/session/transactions/packed-com
 export const sweepBytesFor = (partitions: number, sources: number): number =>
   (partitions < 16 ? 64 << 20 : 1 << 20) / sources;
 
-/** What a waiting command takes in memory besides its bytes. */
+/** The memory overhead of a buffered command, in bytes. */
 const COMMAND_BYTES = 80;
 
 /** Commands of one slot. */
@@ -47,7 +48,7 @@ export class SlotOrder {
     this.#bytesPerStep = sweepBytes / SLOTS;
   }
 
-  /** The command's words are copied. */
+  /** Buffers a command, copying its arguments. */
   add(slot: Slot, part: Part): void {
     const command = this.#packer.pack(part);
     const partitions = this.#partitions;
@@ -62,7 +63,7 @@ export class SlotOrder {
     this.#stepsDue += SLOTS;
   }
 
-  /** The next run that is due. Take all of them before the next `add`. */
+  /** Removes and returns the next run that is due. Call this until it returns undefined before the next `add`. */
   take(): Run | undefined {
     while (this.#steps < this.#stepsDue) {
       const place = this.#steps % SLOTS;

@@ -1,8 +1,10 @@
-/** What the applier needs of the spool of one source. It does not know how a spool is kept. */
+/**
+ * The interface through which the applier reads a spool: the locally stored dump and replication stream of one source.
+ */
 import type { Key } from '../../common/ids.ts';
 import type { ResumePoint } from './positions.ts';
 
-/** Chunks are never written over, and have about a MiB at most. Their borders may be anywhere. */
+/** Yielded chunks are never overwritten, are at most about 1 MiB, and may end at any byte. */
 export interface SpoolReader {
   /** The source's address, for messages. */
   readonly name: string;
@@ -12,7 +14,7 @@ export interface SpoolReader {
   readonly resumePoint: ResumePoint | undefined;
   /** Changes when the source fails over. */
   readonly replicationId: string;
-  /** What was last given to `keepStaleKeys`, also by an earlier start. */
+  /** The keys last passed to `keepStaleKeys`, even by an earlier run. */
   staleKeys(): Promise<readonly Key[]>;
   /** Stores the names of the stale keys, and resolves when they are durable. Calls must not overlap. */
   keepStaleKeys(keys: readonly Key[]): Promise<void>;

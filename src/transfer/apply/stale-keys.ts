@@ -1,15 +1,17 @@
 /**
- * The keys that a move copies from the source, because a command of the stream on them was not applied.
+ * Tracks the keys that a move must copy from the source again, because a replicated command on them was not applied.
  *
  * While a key is *stale*, no command that names it is applied, and the keys which such a command writes become stale,
  * too. As in a move by scan, a key name stands for that key in every database.
  *
  *     the stream is read up to R ─► the applied offsets have passed R ─► copy ─► the source is at Q ─► the stream is read up to Q
  *
- * The copy may have any value between R and Q, or parts of several. But if no command in between has written the key, it has the one
- * value of that time, and later commands apply to it again. Otherwise it stays stale, and is copied once more.
+ * The copy may reflect any state of the key between offsets R and Q, or a mix of states. But if no command in that
+ * range wrote the key, the copy is exact, and later commands are applied to it again. Otherwise the key stays stale,
+ * and is copied once more.
  *
- * Invariant (protocol T11): a key that is not stale has at the target what the source had at its partition's applied offset.
+ * Invariant (protocol T11): unless a key is stale, its value at the target equals the source's value as of the
+ * partition's applied offset.
  */
 import type { Key } from '../../common/ids.ts';
 import { KeyMap } from '../../common/util/key-map.ts';

@@ -1,5 +1,6 @@
 /**
- * Keeps the stale keys in the spool, and has them copied, round after round (`stale-keys.ts`).
+ * Persists the names of stale keys in the spool, and copies these keys from the source in repeated rounds. A key is
+ * stale if a replicated command on it was not applied (`stale-keys.ts`).
  *
  * Invariant: a stale key is recorded in the spool before an applied offset passes a skipped command on it, and stays
  * there until a copy has made up for that command.

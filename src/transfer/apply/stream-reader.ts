@@ -29,7 +29,7 @@ import type { StaleKeys } from './stale-keys.ts';
 import { SKIP_ADVICE } from '../indexes/fitness.ts';
 import { isOnIndex, translated, type IndexRouting } from '../indexes/logged-commands.ts';
 
-/** Why the reader does not go on by itself. */
+/** The reason why `read` has returned. */
 export type Pause =
   /** The reader needs more bytes (`hungry`), or the queues are full. */
   | { readonly kind: 'hungry' | 'full' }
@@ -124,7 +124,10 @@ export class StreamReader {
     this.#pushed += chunk.length;
   }
 
-  /** @throws ApplyError for what is damaged, or cannot be applied. */
+  /**
+   * Queues commands until reading must pause.
+   * @throws ApplyError if the stream is damaged, or a command cannot be applied.
+   */
   read(): Pause {
     if (this.#isWaiting) this.#end();
     while (!this.#queues.isFull || this.#isInMulti) {
@@ -246,8 +249,8 @@ export class StreamReader {
   }
 
   /**
-   * Nearly all module commands have one key, as their first argument. This guess is good enough for `--skip`, but not
-   * for copying keys.
+   * Handles a command that Piazza cannot run. For `--skip`, a module command's key is assumed to be its first argument,
+   * as it nearly always is. To copy keys a guess is not enough, so the source is asked.
    */
   #onUnknown(name: string, args: readonly Buffer[], failure: Failure | undefined): Pause | undefined {
     const keys = facts.get(name)?.keys.flatMap((search) => foundBy(search, args)) ?? args.slice(1, 2);
@@ -269,8 +272,8 @@ export class StreamReader {
   }
 
   /**
-   * No applied offset passes FUNCTION commands before they have run. So if an offset is past them, an earlier run has
-   * executed them.
+   * Ends the current command or transaction, or pauses for its FUNCTION commands. Applied offsets only pass FUNCTION
+   * commands that have run, so if any offset is past them, an earlier run has executed them.
    */
   #endOrWait(): Pause | undefined {
     this.#isWaiting =

@@ -3,12 +3,13 @@ import type { SlaveStatus } from '../../common/message/admin.ts';
 import { bytesText, counted, durationText } from '../../common/text/amounts.ts';
 import { type CheckFinding, type ClusterFacts, type SourceFacts, sumOf } from './finding.ts';
 
-/** Cautious guesses. `npm run bench -- moving-in` measures the first. */
+/** Conservative estimates of the copy speed. `npm run bench -- moving-in` measures keys per second. */
 const KEYS_PER_SECOND = 12_000;
 const BYTES_PER_SECOND = 20 << 20;
 
 /**
- * Disk needed per byte of Redis' memory. Short strings take 1.6 (`npm run bench -- holding`), and the log needs some.
+ * Disk needed per byte of Redis' memory: 1.6 for short strings (`npm run bench -- holding`), plus room for the
+ * write-ahead log.
  */
 const DISK_BYTES_PER_BYTE = 2;
 

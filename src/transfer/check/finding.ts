@@ -1,10 +1,10 @@
-/** What the check of a move knows of both sides, and what it says. */
+/** Types for the check that precedes a move: facts about the source and the cluster, and the resulting findings. */
 import type { Status } from '../../common/message/admin.ts';
 
 export interface CheckFinding {
   /** An `obstacle` blocks the move. Estimates and past events are never obstacles. */
   readonly severity: 'obstacle' | 'warning' | 'note';
-  /** One line. */
+  /** The message, on one line. */
   readonly text: string;
 }
 
@@ -27,7 +27,7 @@ export interface SourceFacts {
 export interface ClusterFacts {
   readonly status: Status;
   readonly databases: number;
-  /** 0: there is no bound. */
+  /** 0 means no limit. */
   readonly maxmemory: number;
 }
 

@@ -17,7 +17,7 @@ export async function indexFindings(
   if (first === undefined) return [];
   const findings: CheckFinding[] = [];
   const warn = (text: string): void => void findings.push({ severity: 'warning', text });
-  // A dump has the definitions that FT.INFO does not show.
+  // An index that FT.INFO does not fully describe is no obstacle, since the source's dump has its definition.
   const obstacle = obstacleIn(
     items.filter((item) => !isUnread(item)),
     partitions,

@@ -1,4 +1,7 @@
-/** Looks at some keys of a source for what Piazza cannot hold. Only its dump shows all of them, and the sizes of their elements. */
+/**
+ * Samples a source's keys to find any that Piazza cannot store. Checking all keys, or the sizes of elements, would need
+ * the source's dump.
+ */
 import { key } from '../../common/ids.ts';
 import { isList, type Reply, Simple } from '../../common/reply.ts';
 import { KEY_BYTES_MAX } from '../../redis/commands/limits.ts';

@@ -1,4 +1,4 @@
-/** Which databases of a cluster have keys, for commands that take all of them. */
+/** Finds the databases of a cluster that have keys, for commands that process all databases. */
 import { DATABASES_MAX, EARLIER_DATABASES_MAX } from '../../common/ids.ts';
 import { RefusedError } from '../../client/errors.ts';
 import { HIDDEN_BY } from '../../redis/session/renamed-commands.ts';
@@ -18,14 +18,17 @@ export async function databasesWithKeys(context: Asking): Promise<readonly numbe
   return [...found];
 }
 
-/** Asks the owners: the counts in the cluster's status are as old as the last heartbeats. */
+/**
+ * Whether any database has keys. Asks the partitions' owners, since the counts in the cluster's status date from the
+ * last heartbeats.
+ */
 export async function hasKeys(context: Asking, attempt?: Attempting): Promise<boolean> {
   return (await usedDatabases(context, attempt).next()).done !== true;
 }
 
 /**
- * Scans all partitions until a key is found. Slaves refuse this scan, whereas they answer DBSIZE with only their own
- * keys.
+ * Scans all partitions until a key is found. Safer than DBSIZE if the address is a single slave's: a slave refuses this
+ * scan, but would answer DBSIZE with only its own keys.
  */
 export async function findsKeys({ cluster, call }: Asking): Promise<boolean> {
   let cursor = FIRST;
@@ -47,15 +50,15 @@ async function* usedDatabases(context: Asking, attempt: Attempting = (ask) => as
 }
 
 /**
- * The databases that may have keys, in order. The caller stops at the first one that does not exist. So only clusters with more than
- * 256 are asked for a list, which earlier versions cannot give.
+ * Yields the databases that may have keys, in order. The caller stops at the first database that does not exist. So
+ * `list`, which earlier versions do not support, is only called for clusters with more than 256 databases.
  */
 async function* databasesToCount(list: () => Promise<readonly number[]>): AsyncGenerator<number> {
   for (let database = 0; database <= EARLIER_DATABASES_MAX; database += 1) yield database;
   yield* (await list()).filter((database) => database > EARLIER_DATABASES_MAX);
 }
 
-/** Lists the databases in use, or all possible ones if the user may not ask. */
+/** Lists the databases in use, or all possible databases if the user lacks permission to list them. */
 async function listDatabases({ cluster, call }: Asking): Promise<readonly number[]> {
   try {
     const reply = await cluster.command(['PIAZZA', 'KEYSPACE'], { ...call, purpose: 'read' });
@@ -88,7 +91,7 @@ export async function keysIn({ cluster, call }: Asking, database: number): Promi
     if (!(error instanceof RefusedError)) throw error;
     if (error.code === 'ERR' && database > 0 && !isDisabled(error.message)) return undefined;
     if (error.code !== 'NOPERM' && !isDisabled(error.message)) throw error;
-    // The user may not count keys. Then the last reports of the slaves must do.
+    // DBSIZE is forbidden or disabled, so fall back to the counts that the slaves last reported.
     const { slaves } = await cluster.status(call);
     const counts = slaves.flatMap(({ ownElsewhere = [] }) => ownElsewhere);
     return counts.reduce((sum, one) => sum + (one.database === database ? one.keys : 0), 0);

@@ -1,7 +1,8 @@
 /**
- * The libraries of functions in a dump: those of the cluster go into its backups and exports, and a restore loads them.
+ * Function libraries in dumps: backups and exports include the cluster's libraries, and a restore loads them.
  *
- * They are loaded all at once, and before the first key. So if the cluster refuses them, nothing was written.
+ * A restore loads all libraries at once, before the first key. So if the cluster refuses them, nothing has been
+ * written.
  */
 import { counted } from '../../common/text/amounts.ts';
 import type { DumpRecord } from '../../redis/rdb/reader.ts';
@@ -52,8 +53,8 @@ export class DumpedLibraries {
   }
 
   /**
-   * Adds the record if it is a library, or returns why it cannot be loaded with the earlier ones. May be called again
-   * for the same record.
+   * Adds the record if it is a library. Returns an error text if the library is invalid, or conflicts with one added
+   * earlier. May be called again for the same record.
    */
   refusalOf({ type, value }: DumpRecord): string | undefined {
     if (type !== 'function library') return undefined;

@@ -1,4 +1,4 @@
-/** Tells whether a cluster that is a cache has kept what was loaded into it. */
+/** Detects whether a cluster with `maxmemory` has evicted keys while data was loaded into it. */
 import { PiazzaError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 import { infoFieldsIn } from '../remote/server.ts';

@@ -1,4 +1,7 @@
-/** Asks what a cluster can store. That depends on its feature version (`common/feature-version.ts`) while it is being upgraded. */
+/**
+ * Finds out what the target cluster can store. During an upgrade, this is limited by its feature version
+ * (`common/feature-version.ts`).
+ */
 import { type Feature, versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';

@@ -1,5 +1,6 @@
 /**
- * The cluster's side of a move, as typed calls (`common/move.ts`, protocol T1 to T4).
+ * A typed client for the cluster's commands for a move, which is a live migration from or to a Redis (`common/move.ts`,
+ * protocol T1 to T4). An *applied offset* records how much of a source's data a partition has committed.
  *
  * Every call is idempotent, and is retried here for a minute through failovers and lost replies. A call throws a
  * `PiazzaError` whose message can be shown as it is. After an error or a crash, repeating the call resumes its work.
@@ -29,10 +30,10 @@ export type { Move };
 export interface Batch {
   /** The move's id. */
   readonly id: string;
-  /** Any text of at most 256 bytes. Each source has its own applied offsets. */
+  /** The source's name, at most 256 bytes. Each source has its own applied offsets. */
   readonly source: string;
   readonly partition: number;
-  /** Applied offsets are safe integers, 0 or more. At first each is 0. */
+  /** The partition's applied offset before and after the batch. Offsets are non-negative safe integers, initially 0. */
   readonly from: number;
   readonly to: number;
   /**
@@ -42,7 +43,7 @@ export interface Batch {
   readonly commands: readonly (Packed | Unpacked)[];
 }
 
-/** Nothing of the batch was done. */
+/** The batch was rejected, and none of its commands took effect. */
 export type Undone =
   /** `index` is the failed command's index in the batch. */
   | { readonly kind: 'failed'; readonly index: number; readonly error: string }
@@ -50,7 +51,7 @@ export type Undone =
   | { readonly kind: 'too-large'; readonly error: string };
 
 export type Applied =
-  /** The applied offset is `to`, by this call or an earlier one. */
+  /** The batch is committed, by this call or an earlier attempt: the applied offset is now `to`. */
   | { readonly kind: 'done' }
   /** The applied offset is neither `from` nor `to`, so nothing was done. */
   | { readonly kind: 'other-offset'; readonly appliedOffset: number }
@@ -87,7 +88,7 @@ export class MoveApi {
     this.partitions = partitions;
   }
 
-  /** @throws RefusedError if the cluster is no Piazza, or its upgrade is not finished. */
+  /** @throws RefusedError if the cluster is not a Piazza, or its upgrade is not finished. */
   static async open(deps: MoveApiDeps): Promise<MoveApi> {
     const status = await deps.cluster.status(deps.call);
     if (!versionHas(featureVersionOf(status), 'moves'))
@@ -106,8 +107,8 @@ export class MoveApi {
   }
 
   /**
-   * Begins or resumes a move in. Afterwards, batches with this id are accepted. An id must satisfy `isName`, and is
-   * used once.
+   * Begins or resumes a move into this cluster. Afterwards, batches with this id are accepted. An id must satisfy
+   * `isName`, and cannot be reused for another move.
    *
    * @throws RefusedError if the cluster has keys, another move is under way, or this one is over.
    */
@@ -115,7 +116,7 @@ export class MoveApi {
     const last = await this.state();
     const wanted = moveAfter(last, { step: 'begin', id });
     if (typeof wanted === 'string') throw new RefusedError('ERR', wanted);
-    // A cluster that is in use must not refuse writes, not even for a moment.
+    // Check for keys first: `begin` blocks client writes, which must not happen to a cluster in use, even briefly.
     if (last?.id !== id && (await this.hasKeys())) throw notEmpty();
     const { stage } = await this.#order({ step: 'begin', id });
     if (stage === 'emptying') await this.#empty(id);
@@ -123,15 +124,18 @@ export class MoveApi {
     await this.#order({ step: 'open', id });
   }
 
-  /** Refuses the batches of `previous`, deletes all keys, and begins `id` with all applied offsets at 0. Libraries of functions stay. */
+  /**
+   * Restarts a move: rejects further batches of move `previous`, deletes all keys, and begins move `id` with all
+   * applied offsets at 0. Function libraries are kept.
+   */
   async beginAnew(previous: string, id: string): Promise<void> {
     await this.#order({ step: 'anew', id, previous });
     await this.begin(id);
   }
 
   /**
-   * Completes a move in, or lifts a fence: clients write again, and keys expire. A failure before `onSend` has changed
-   * nothing.
+   * Completes an inbound move, or undoes `fence`: clients can write again, and keys expire. If this fails before
+   * `onSend` is called, nothing has changed.
    */
   async end(id: string, onSend?: () => void): Promise<void> {
     const last = await this.state();
@@ -141,7 +145,10 @@ export class MoveApi {
     await this.#order({ step: 'end', id });
   }
 
-  /** Deletes what a move in has copied, and lets clients write again. A lost id can be looked up with `state`. */
+  /**
+   * Deletes what an inbound move has copied, and lets clients write again. A forgotten id can be looked up with
+   * `state`.
+   */
   async giveUp(id: string): Promise<void> {
     const { stage } = await this.#order({ step: 'giveup', id });
     if (stage === 'giving-up') await this.#empty(id);
@@ -149,8 +156,8 @@ export class MoveApi {
   }
 
   /**
-   * Blocks writes for a move out: afterwards, no client write can commit. `end` lifts the fence; the next one needs a
-   * new id.
+   * Blocks writes for an outbound move: afterwards, no client write can commit. `end` lifts the fence. Each fence needs
+   * a new id.
    */
   async fence(id: string): Promise<void> {
     await this.#order({ step: 'fence', id });
@@ -230,14 +237,17 @@ export class MoveApi {
     return appliedOffset;
   }
 
-  /** An empty batch is answered when all writes before it are committed. */
+  /**
+   * Waits for the writes in flight, by sending each partition an empty batch, which is answered after all earlier
+   * writes commit.
+   */
   async #awaitWrites(id: string): Promise<void> {
     await this.appliedOffsets(id, '');
   }
 
   async #checkEmpty(id: string): Promise<void> {
     await this.#awaitWrites(id);
-    // Another process with the same id may have come further meanwhile.
+    // The keys may come from another process with the same move id, which has passed this check in the meantime.
     if (!(await this.hasKeys()) || (await this.state())?.stage !== 'checking') return;
     await this.#order({ step: 'giveup', id });
     throw notEmpty();

@@ -1,5 +1,6 @@
 /**
- * How `compare` waits for a move that runs in another process, in whichever way and direction. Both meet in this cluster's pub/sub:
+ * Lets `compare` wait until a move in another process has caught up, whatever the move's method and direction. The two
+ * processes communicate through this cluster's pub/sub:
  *
  *     compare ── PUBLISH piazza:move:catch-up token ──► the move catches up ── PUBLISH piazza:move:caught-up token ──► compare
  *
@@ -55,7 +56,10 @@ function leaveToRepetition(error: unknown): void {
   if (!(error instanceof PiazzaError)) throw error;
 }
 
-/** Resolves when the move has caught up with this moment; with false if no move is running. `onSlow` is called if that takes a while. */
+/**
+ * Resolves with true once the move has copied all writes made before this call, or with false if no move is running.
+ * Calls `onSlow` each second while waiting.
+ */
 export function awaitBarrier(context: Context, onSlow: () => void): Promise<boolean> {
   return inScope(context.call.signal, async (signal) => {
     const token = randomUUID();

@@ -112,8 +112,8 @@ export class Comparison {
 }
 
 /**
- * Throws unless the user may read all keys, since Piazza's SCAN hides the unreadable ones. Probes random names that
- * only such a user can all read.
+ * Throws unless the user may read all keys, since Piazza's SCAN hides unreadable keys. Probes random key names that
+ * begin and end with every possible byte, so a restricted ACL pattern fails on at least one.
  */
 async function expectAllKeys({ main }: Store): Promise<void> {
   const middle = randomBytes(16).toString('hex');

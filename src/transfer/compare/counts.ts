@@ -9,7 +9,7 @@ export interface Counts {
   readonly target: number;
   /** How many keys the target may lack, because they were skipped or have already expired there. */
   readonly missingMax: number;
-  /** How many extra keys the target may have, because they have expired unnoticed. */
+  /** How many extra keys the target may count, because they have expired but are not deleted yet. */
   readonly surplusMax: number;
 }
 

@@ -9,7 +9,7 @@ import type { Digest } from './digest.ts';
  */
 const TOLERANCE_MS = 1_000;
 
-/** Undefined stands for a side that has no such key. */
+/** The digests of one key on both sides. A digest is undefined if that side lacks the key. */
 export interface Pair {
   readonly here: Digest | undefined;
   readonly there: Digest | undefined;
@@ -70,7 +70,7 @@ const areNear = (one: number | undefined, other: number | undefined): boolean =>
 /** Shows an expiry time in Unix milliseconds, like PEXPIRETIME. */
 const timeText = (ms: number | undefined): string => (ms === undefined ? 'never' : `at ${ms}`);
 
-/** One line for each function library that differs. Each list has the texts of one side. */
+/** One line for each function library that differs. `here` and `there` are the source code of each side's libraries. */
 export function libraryDifferences(here: readonly string[], there: readonly string[]): readonly string[] {
   const byName = (texts: readonly string[]): ReadonlyMap<string, string> =>
     new Map(texts.map((text) => [nameOf(text), text]));
@@ -84,7 +84,7 @@ export function libraryDifferences(here: readonly string[], there: readonly stri
     });
 }
 
-/** A valid name has only letters, digits and underscores. */
+/** The library's name. It is safe to print, since a valid name has only letters, digits and underscores. */
 function nameOf(text: string): string {
   const name = libraryNameIn(text);
   return typeof name === 'string' ? name : '(of another engine)';

@@ -1,5 +1,6 @@
 /**
- * Sums up a value in a few numbers that do not depend on its encoding, or on the order and the parts in which it is read.
+ * Computes a digest of a value: a few checksums that do not depend on the value's encoding, or on how it is ordered and
+ * split when read.
  *
  * Expired data counts as absent, because a cluster keeps it during a move. A stream's digest omits what sources do not
  * always replicate: consumers without pending ids, how often and when ids were delivered, and the counts of added and
@@ -51,7 +52,7 @@ export class Digest {
     this.#nowMs = nowMs;
   }
 
-  /** Whether there is such a key for clients. */
+  /** Whether the key exists and has not expired. */
   get isThere(): boolean {
     return this.type !== undefined && (this.expiresAtMs ?? Infinity) > this.#nowMs;
   }
@@ -129,7 +130,10 @@ export class Digest {
   }
 }
 
-/** The mixing matters: sums of plain CRCs often stay the same when two elements swap their values. */
+/**
+ * Mixes `text` into `hash`. Plain CRCs are not enough: their sum often stays the same when two elements swap their
+ * values.
+ */
 const folded = (hash: number, text: Buffer): number =>
   finalise(finalise(hash + text.length + 1) ^ checksum(text));
 

@@ -1,8 +1,8 @@
 /**
- * A hash of the compact text of a JSON document that is the same wherever the same commands have run.
+ * Hashes a compact JSON document so that Redis, Valkey and Piazza give the same hash after running the same commands.
  *
- * Numbers count by their value, since valkey-json prints a sum of 2.0 as `2`. Members count in any order, since RedisJSON moves the
- * last one into the place of one that is deleted.
+ * Numbers are hashed by value, since valkey-json prints a sum of 2.0 as `2`. The order of object members is ignored,
+ * since RedisJSON fills a deleted member's place with the last member.
  */
 import { finalise, fnv1aOfBytes, hash32 } from '../../common/util/hash.ts';
 import { isIntegerText } from '../../redis/types/json/text/numbers.ts';

@@ -1,4 +1,7 @@
-/** The comparison of a cut-over: the numbers of keys, and a sample of them. Its time does not grow with the data. */
+/**
+ * The quick comparison during a cut-over: key counts, and a sample of the keys. Its duration does not depend on the
+ * size of the data.
+ */
 import { randomInt } from 'node:crypto';
 
 import { type Key, key as keyOf, SLOTS } from '../../common/ids.ts';

@@ -1,5 +1,5 @@
 /**
- * Decides whether keys differ between two stores, also while both change.
+ * Decides whether keys differ between two stores, even while both are being written.
  *
  *     read both sides ─► equal? ─► wait until the move has caught up ─► read both again ─► equal?
  *                                  neither side has changed the key meanwhile ─► it differs
@@ -39,7 +39,7 @@ export interface SidesDeps {
   readonly here: Store;
   readonly there: Store;
   readonly wallMs: () => number;
-  /** Resolves when all that the source has done before the call is at the target. */
+  /** Resolves when all writes that the source made before the call have reached the target. */
   readonly catchUp: () => Promise<void>;
   readonly signal: AbortSignal;
 }
@@ -57,7 +57,7 @@ export class Sides {
     this.#deps = deps;
   }
 
-  /** The keys that are not equal at one reading. */
+  /** The keys that differ on a single read of both sides. `verdict` rechecks them. */
   async suspects(database: number, keys: readonly Key[]): Promise<readonly Key[]> {
     return (await this.#unequal(database, keys)).map(({ key }) => key);
   }

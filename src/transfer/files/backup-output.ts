@@ -1,8 +1,8 @@
 /**
  * Writes the records of a backup as a dump. A partition's records can be rolled back until the partition is complete.
  *
- * A file is rolled back by truncation. For a pipe, the records are held in memory. A partition that is too large for
- * that is written anyway; if its snapshot is then torn, the backup fails without writing the dump's end marker.
+ * A file is rolled back by truncation. For a pipe, the records are held in memory. A partition too large to hold is
+ * written anyway; if its snapshot is then interrupted, the backup fails without writing the dump's end marker.
  */
 import { DumpWriter } from '../../redis/rdb/writer.ts';
 import { type Family, VERSIONS } from '../../redis/rdb/opening.ts';
@@ -31,7 +31,7 @@ export interface OutputDeps {
   readonly complain: (line: string) => void;
 }
 
-/** Where the last whole partition ends. */
+/** The rollback point: the state at the end of the last complete partition. */
 interface KeptEnd extends Made {
   readonly writer: DumpWriter;
 }

@@ -26,7 +26,7 @@ export const newSkimmingReader = (): DumpReader => new DumpReader({ ...LIMITS, s
 /**
  * Yields the dump's records in order. `name` labels the progress bar.
  *
- * @throws DumpError as soon as something is wrong. Before the end, it is not known whether the dump is whole.
+ * @throws DumpError at the first defect. The dump is only known to be intact once all of it has been read.
  */
 export async function* dumpRecords(
   name: string,

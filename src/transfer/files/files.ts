@@ -24,12 +24,12 @@ import type { Sink, Source } from '../context.ts';
 
 const PRIVATE = 0o600;
 
-/** An empty file that is always written at its end, also after it was truncated. */
+/** Flags that create an empty file in append mode, so that writes continue at its end even after a truncation. */
 const APPENDED = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_APPEND;
 
 const CHUNK_BYTES = 256 * 1024;
 
-/** Settings are short. A larger file must be the wrong one. */
+/** The size limit of a settings file. A larger file was probably named by mistake. */
 const TEXT_BYTES_MAX = 1024 * 1024;
 
 export async function readText(path: string, encoding: 'utf8' | 'latin1' = 'utf8'): Promise<string> {
@@ -87,7 +87,7 @@ const renamedSink = (file: FileHandle, temporary: string, target: string): Sink 
     const folder = await orUsage(dirname(target), open(dirname(target), 'r'));
     try {
       await rename(temporary, target);
-      // After a power failure, the file is there only if its name is on the disk, too.
+      // Fsync the directory, so that the rename survives a power failure.
       await folder.sync();
     } finally {
       await folder.close();

@@ -1,5 +1,6 @@
 /**
- * Keeps the parts of one large value until its last has come, since a dump says how large a value is before its elements.
+ * Buffers the parts of one large value until the last part arrives, since a dump stores a value's length before its
+ * elements.
  *
  * The first parts stay in memory, and the others go to a temporary file. Backups are often piped in order to encrypt
  * them, so that file is unlinked, and encrypted with a key that only this process knows. If the file cannot be written,
@@ -17,7 +18,7 @@ const HELD_BYTES_MAX = 16 << 20;
 const CIPHER = 'aes-256-ctr';
 
 export class KeptParts {
-  /** Each part itself, or its length in the file. */
+  /** For each part: its bytes if it is in memory, or its length if it is in the file. */
   readonly #parts: (Buffer | number)[] = [];
   readonly #secret = [randomBytes(32), randomBytes(16)] as const;
   readonly #cipher = createCipheriv(CIPHER, ...this.#secret);

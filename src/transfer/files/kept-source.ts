@@ -1,7 +1,7 @@
 /**
- * Files that are read more than once. What comes through a pipe is kept in a temporary file on the way.
+ * Input that can be read more than once. Data from a pipe is copied to a temporary file as it is read.
  *
- * That file has no name any more when the first byte is written, so it is gone when this process ends, however it ends.
+ * The temporary file is unlinked before the first write, so it disappears even if this process crashes.
  */
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, unlink } from 'node:fs/promises';

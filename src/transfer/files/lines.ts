@@ -39,7 +39,7 @@ export async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Bu
   if (bytes > 0) yield Buffer.concat(pieces);
 }
 
-/** Where the lines end. CR LF is one end, at its CR. */
+/** Yields the index of each line ending. CR LF counts once, at the CR. */
 function* lineEndsIn(chunk: Buffer, start: number): Generator<number> {
   let lf = chunk.indexOf(LF, start);
   let cr = chunk.indexOf(CR, start);
@@ -47,7 +47,7 @@ function* lineEndsIn(chunk: Buffer, start: number): Generator<number> {
     const end = cr === -1 || (lf !== -1 && lf < cr) ? lf : cr;
     yield end;
     const next = end === cr && lf === cr + 1 ? end + 2 : end + 1;
-    // Each search begins where the last one ended, so a chunk without CR is searched for it once.
+    // Search again only after passing the previous match, so that a chunk without CR is scanned for CR only once.
     if (lf !== -1 && lf < next) lf = chunk.indexOf(LF, next);
     if (cr !== -1 && cr < next) cr = chunk.indexOf(CR, next);
   }

@@ -8,10 +8,10 @@
  *     {"library":"#!lua name=shop\n…","encoding":"utf8"}                  functions
  *     {"search":["FT.CREATE","jobs","ON","HASH",…],"encoding":"utf8"}     an index, an alias or a setting of search
  *
- * `encoding` is that of the value. A key that is not valid UTF-8 also has `"keyEncoding":"base64"`. `expiresAt` is in
- * milliseconds since 1970, and `db` the key's database, if that is not 0. Any bytes survive an export and import unchanged.
- * A hash, a list, a set or a sorted set (`zset`) has its texts as HGETALL, LRANGE, SMEMBERS or ZRANGE WITHSCORES give them in
- * RESP2: a value follows its field, and a score its member. A stream is an object (`stream/dumps/json.ts`).
+ * `encoding` applies to the value. A key that is not valid UTF-8 also has `"keyEncoding":"base64"`. `expiresAt` is in
+ * Unix milliseconds. `db` is the key's database, omitted for 0. Any bytes survive an export and import unchanged. The
+ * value of a hash, list, set or sorted set (`zset`) is a flat array, like the RESP2 reply to HGETALL, LRANGE, SMEMBERS
+ * or ZRANGE WITHSCORES. A stream is an object (`stream/dumps/json.ts`).
  * A JSON document (`ReJSON-RL`) is a string with its text, and always has one line.
  * If fields of a hash expire, `"fieldsExpireAt":[null,1767225600000]` has a time for each.
  * A value that is too large for a line takes several, numbered from 0, each with a record (`keyspace/record.ts`) in base64:
@@ -20,8 +20,8 @@
  *
  * Parsing a line gives either a record or an error message (a `complaint`).
  *
- * Other programs write such lines, too, so unambiguous variants are accepted: a number stands for its digits, and a
- * comma may follow the object, as in an array with an object on each line.
+ * Other programs write such lines, too, so unambiguous variants are accepted: a JSON number is read as a string of its
+ * digits, and a comma may follow the object, as in an array with an object on each line.
  */
 import { decodeContents } from '../../redis/keyspace/record.ts';
 import { type Collection, isKnown, typeOfCollection } from '../../redis/types/collection.ts';
@@ -163,7 +163,7 @@ const WITHOUT_RECORD: ReadonlySet<string> = new Set(['', '[', ']', '],']);
 export const isWithoutRecord = (line: string): boolean => WITHOUT_RECORD.has(line.trim());
 
 export function parseRecord(line: string): ParsedRecord {
-  // This also removes the byte order marks of files that were joined.
+  // `trim` also removes byte order marks, which occur mid-file if several files were concatenated.
   const trimmed = line.trim();
   const text = trimmed.endsWith(',') ? trimmed.slice(0, -1) : trimmed;
   let content: unknown;
@@ -322,7 +322,7 @@ function addTexts(
   return undefined;
 }
 
-/** A number stands for its digits, as they are written. */
+/** Decodes a value. A JSON number is stored as its literal text, `source`. */
 const textOf = (value: unknown, source: string, encoding: unknown): Buffer | string =>
   bytesOf(typeof value === 'number' && encoding === 'utf8' ? source : value, encoding);
 

@@ -1,4 +1,7 @@
-/** How two catalogs of search differ, and the commands that make one into the other. No command deletes a document. */
+/**
+ * Compares two search catalogs (indexes, aliases and settings), and generates the commands that turn one into the
+ * other. These commands never delete documents.
+ */
 import { quoted } from '../../common/text/quoted.ts';
 import { type CatalogItem, fieldOf, isUnread } from '../../redis/rdb/indexes/catalog-item.ts';
 import { type Field, HNSW_PRESET } from '../../redis/search/definition/definition.ts';

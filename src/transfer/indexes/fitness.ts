@@ -1,4 +1,7 @@
-/** Which search indexes a Piazza can hold. Any other stops a load or a move, unless it is skipped by name (protocol, Q4). */
+/**
+ * Decides which search indexes Piazza supports. An unsupported index stops a load or a move, unless it is skipped by
+ * name (protocol, Q4).
+ */
 import { Refusal } from '../../redis/keyspace/refusal.ts';
 import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
 import type { Definition } from '../../redis/search/definition/definition.ts';
@@ -10,7 +13,7 @@ export const SKIP_ADVICE = '--skip-index leaves indexes out';
 
 export const ONE_PARTITION = 'search needs a cluster with one partition';
 
-/** The definition of an index, or why Piazza cannot have it. */
+/** The parsed definition of an index, or the reason why Piazza does not support it. */
 export function definitionOf({ command, lack }: Pick<CatalogItem, 'command' | 'lack'>): Definition | string {
   try {
     return lack ?? parseDefinition(command);
@@ -40,7 +43,7 @@ export function fitting(
   return partitions > 1 ? [] : withoutSkipped(items, (index) => unfit.has(index));
 }
 
-/** Undefined if a cluster can hold all of the items. */
+/** An error message that lists the unsupported indexes, or undefined if there are none. */
 export function obstacleIn(items: readonly CatalogItem[], partitions: number): string | undefined {
   const misfits = new Misfits();
   fitting(items, partitions, misfits);

@@ -16,7 +16,7 @@ type Entries = ReadonlyMap<string, Reply>;
 
 export const listIn = (reply: Reply): readonly Reply[] => (isList(reply) ? reply : []);
 
-/** The text has one character for each byte. */
+/** Converts a reply to a latin1 string (one character per byte). */
 export function textIn(reply: Reply): string {
   if (reply instanceof Simple) return Buffer.from(reply.text).toString('latin1');
   if (typeof reply === 'number') return `${reply}`;
@@ -50,7 +50,7 @@ export function itemOfInfo(name: string, reply: Reply): CatalogItem {
   return { kind: 'index', name, index: name, command };
 }
 
-/** valkey-search also lists the default words. */
+/** The STOPWORDS option. Omitted for the default stop words, which valkey-search lists explicitly. */
 function stopwordsOf(info: Entries): Word[] {
   const list = info.get('STOPWORDSLIST') ?? info.get('STOPWORDS');
   const words = listIn(list).map(textIn);

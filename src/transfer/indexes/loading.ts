@@ -1,4 +1,7 @@
-/** Adds the search indexes of a file to a cluster. They come before the first key, so a refusal leaves no data without its indexes. */
+/**
+ * Adds the search indexes of a file to a cluster. Indexes are loaded before any key, so a refused index never leaves
+ * unindexed data behind.
+ */
 import { AnswerError, RefusedError } from '../../client/errors.ts';
 import { counted } from '../../common/text/amounts.ts';
 import { type CatalogItem, itemsIn } from '../../redis/rdb/indexes/catalog-item.ts';
@@ -15,7 +18,7 @@ export const indexesText = (count: number): string => counted(count, 'search ind
 export const refusalText = ([word = EMPTY, name = EMPTY]: readonly Buffer[], error: string): string =>
   `${word.toString()} ${nameText(name)} was answered with "${error.replace(/,? with args beginning.*/s, '')}"`;
 
-/** Undefined if this user may not see the catalog. */
+/** The cluster's search indexes, aliases and settings, or undefined if this user may not list them. */
 export async function catalogOf({ cluster, call }: Context): Promise<readonly CatalogItem[] | undefined> {
   try {
     const items = itemsIn((await cluster.command(['FT._CATALOG'], { ...call, purpose: 'read' })) ?? []);

@@ -15,7 +15,7 @@ type Args = readonly Buffer[];
 const NAME =
   /^_?ft\._?(create|alter|drop|dropindex|aliasadd|aliasupdate|aliasdel|synupdate|internal_update)(?:ifn?x)?$/;
 
-/** `name`: in lower case. */
+/** Whether the command changes a search index. `name` must be in lower case. */
 export const isOnIndex = (name: string): boolean => NAME.test(name);
 
 export interface IndexRouting {
@@ -26,7 +26,7 @@ export interface IndexRouting {
 }
 
 /**
- * The command that Piazza runs for a logged one, if any.
+ * Translates a logged command into the command that Piazza runs. Returns undefined if there is nothing to run.
  *
  * @throws ApplyError if Piazza cannot hold the index.
  */
@@ -55,7 +55,7 @@ function wordsFor(
   return [Buffer.from(name.replace(/^_/, '').toUpperCase()), ...args.slice(1)];
 }
 
-/** The index to which the command adds something. */
+/** The index that the command creates, changes or points an alias at. Undefined for removals. */
 function indexIn(action: string, [, first = EMPTY, second = EMPTY]: Args): Buffer | undefined {
   if (action === 'aliasdel' || action.startsWith('drop')) return undefined;
   return action.startsWith('alias') ? second : first;
@@ -65,7 +65,8 @@ function indexIn(action: string, [, first = EMPTY, second = EMPTY]: Args): Buffe
 function removalOf(action: string, [, name = EMPTY, option = EMPTY]: Args): Args | undefined {
   if (action.startsWith('alias')) return [Buffer.from('FT._ALIASDELIFX'), name];
   if (!action.startsWith('drop')) return undefined;
-  // RediSearch logs a DEL for each document, and then _FORCEKEEPDOCS. Only its early versions leave the deletion to the replica.
+  // RediSearch logs a DEL for each document, and then a drop with _FORCEKEEPDOCS. Only early versions expect the
+  // replica to delete the documents.
   const deletes = action === 'drop' ? option.length === 0 : isWord(option, 'dd');
   return [Buffer.from('FT._DROPINDEXIFX'), name, ...commandOf(deletes ? ['DD'] : [])];
 }
@@ -74,7 +75,7 @@ function refusalOf(action: string, args: Args): string | undefined {
   if (action === 'synupdate') return 'synonyms are not supported';
   if (action === 'internal_update') return 'those of valkey-search need move-in --by scan';
   if (action.startsWith('alias')) return undefined;
-  // Without ADD, the words of FT.ALTER define an index of the new fields.
+  // With ADD removed, the arguments of FT.ALTER can be validated as an FT.CREATE of the new fields.
   const addAt = action === 'alter' ? args.findIndex((word, at) => at > 2 && isWord(word, 'add')) : -1;
   const found = definitionOf({ command: args.filter((_, at) => at !== addAt) });
   return typeof found === 'string' ? found : undefined;

@@ -1,7 +1,8 @@
 /**
- * Reads the search indexes and aliases of one side of a move. Settings are left out, as all settings are.
+ * Reads the search indexes and aliases of a move's source or target. Search settings are omitted, since a move copies
+ * no settings.
  *
- * RediSearch before 8.10 cannot list aliases. It is therefore asked about those that the other side has.
+ * RediSearch before 8.10 cannot list aliases, so each alias of the other side is looked up by name instead.
  */
 import { AnswerError, RefusedError } from '../../client/errors.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
@@ -81,7 +82,10 @@ async function aliasAt(server: Asked, name: string): Promise<Items> {
   return index === undefined ? [] : [aliasItem(name, textIn(index))];
 }
 
-/** A server without the command has no indexes. One that forbids the command may have some. */
+/**
+ * Interprets an error reply. A server that lacks the command has no indexes. A server that forbids it may have indexes,
+ * which are reported as unreadable.
+ */
 function refused(server: Asked, command: string, index: string, { text }: Failure): Items {
   if (lacksSearch(text)) return [];
   if (['NOPERM', 'ERR'].includes(codeOf(text)))

@@ -3,14 +3,14 @@
  *
  *     a=1  b=2  c=3  d=4   ─►   a=1 c=3 │ b=2 d=4
  *
- * Invariant: no key is in two batches that are gathered at the same time, or twice in one.
+ * Invariant: a key occurs at most once across all open batches.
  */
 import { type Key, key, keyIn } from '../../common/ids.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import { copyOfPart } from '../../common/util/short-copy.ts';
 import { partitionOfKey } from '../../common/slot.ts';
 
-/** A key of a file. */
+/** A key and its value, as read from a file. */
 export interface Item extends KeyRecord {
   /** Whether this item continues the collection of the previous item. */
   readonly isRest?: boolean;

@@ -4,8 +4,8 @@
  *     each part  ─► RPUSH, HSET, SADD, ZADD or SETRANGE, to a temporary key in the same slot
  *     at the end ─► does it have all elements? ─► RENAME, or RENAMENX to keep what is there
  *
- * Invariant: a key has the whole collection, or what it had before. So an interrupted load can start over, with another
- * temporary key. The abandoned one expires within a day.
+ * Invariant: the real key holds either the complete collection or its previous value. So an interrupted load can start
+ * over, with a new temporary key. An abandoned temporary key expires within a day.
  */
 import { randomBytes } from 'node:crypto';
 
@@ -34,11 +34,11 @@ const SKEW_MS = 60_000;
 /** How much of a key's name is included in the name of its temporary key. */
 const NAME_BYTES_MAX = 64;
 
-/** Whether the cluster takes collections that are too large for one write. */
+/** Whether the cluster supports collections that are too large for one write. */
 export const takesLarge = (context: Context): Promise<boolean> =>
   clusterSupports(context, 'paged-collections');
 
-/** A JSON document always comes in one record, and is stored by one write. */
+/** Whether the record is a JSON document. A document always comes in one record, and is stored by one write. */
 export const isOneText = ({
   value = EMPTY,
   isCollection,
@@ -59,7 +59,7 @@ export const isPart = ({
 /** A larger RESTORE would block the owner for over 50 ms. */
 const RESTORED_BYTES_MAX = 2 << 20;
 
-/** Whether a collection that one write could store is better stored by several. */
+/** Whether a collection fits in one write, but would be so slow to RESTORE that it should be stored in steps. */
 export function isHeavy({ value, isCollection }: Pick<KeyRecord, 'value' | 'isCollection'>): boolean {
   const type = isCollection === true && value.length > TEXTS_MAX ? typeOfRecord(value) : undefined;
   if (type === undefined || type.asText !== undefined) return false;
@@ -69,7 +69,7 @@ export function isHeavy({ value, isCollection }: Pick<KeyRecord, 'value' | 'isCo
 
 export interface Destination {
   readonly send: (words: Words) => Promise<Reply>;
-  /** A key that is there already stays as it is. */
+  /** If true, an existing key is not overwritten. */
   readonly keeps: boolean;
   /** Milliseconds since 1970. */
   readonly wallMs: () => number;
@@ -81,8 +81,8 @@ export class LargeCollection {
   readonly #beside: Buffer;
   #count = 0;
   /**
-   * Counts the fields that may expire during the load, per period of `SKEW_MS`. The temporary key may vanish with them,
-   * and be created again.
+   * Counts the hash fields that may expire during the load, by expiry time in buckets of `SKEW_MS`. If all its fields
+   * expire, the temporary key disappears, and the next write recreates it.
    */
   readonly #expiringIn = new Map<number, number>();
   /** Whether the key exists already, and is left as it is. Undefined until the first part. */
@@ -132,8 +132,8 @@ export class LargeCollection {
 
   async #store({ name, restore, hasTimes }: TypeDescriptor, part: Contents): Promise<void> {
     const { send } = this.#to;
-    // Once the key has a field that has not expired, it cannot vanish and be recreated. If it later has no expiry time,
-    // it was evicted.
+    // Set the temporary key's TTL only while a write may have created the key, that is, until the key holds an
+    // unexpired element. If the TTL is missing later, the key must have been evicted.
     const earlier = { count: this.#count, times: new Map(this.#expiringIn) };
     const mayGo = (): boolean => earlier.count <= this.#expiredOf(earlier.times) && this.#mayBeGone;
     if (hasTimes === true && this.#mayExpire) this.#noteTimes(part.scores);
@@ -174,7 +174,8 @@ export class LargeCollection {
     )
       throw new RefusedError('ERR', `not all of its ${this.#count} elements were there at the end`);
     if (count === 0 && !keepsEmpty) return OK;
-    // A later SETRANGE gives an evicted string its whole length again, but not its expiry time.
+    // Detect eviction by the missing TTL: a later SETRANGE recreates an evicted string at full length, so the count
+    // would not show it.
     if ((await send(['PTTL', this.#beside])) === -1)
       throw new RefusedError('ERR', 'it was evicted before all its parts were stored');
     if (expiresAtMs === undefined) await send(['PERSIST', this.#beside]);
@@ -185,7 +186,7 @@ export class LargeCollection {
     return undefined;
   }
 
-  /** Renames the temporary key, and tolerates that the key or its last fields have just expired. */
+  /** Renames the temporary key. It is no error if the key, or its last fields, have just expired. */
   async #rename(expiresAtMs = Infinity): Promise<Reply> {
     const { send, keeps, wallMs } = this.#to;
     try {

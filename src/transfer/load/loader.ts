@@ -1,5 +1,6 @@
 /**
- * Stores the keys of a file. A command costs the servers several times as much as a short value, so values are batched.
+ * Stores the keys of a file. Short values are batched, since the overhead of a command is several times the cost of
+ * storing one.
  *
  *     short values                     ─► `batches.ts` ─► one command for many ─┐
  *     longer ones                      ─► a command for each ───────────────────┼─► `window.ts`
@@ -30,12 +31,15 @@ export interface Failed {
 }
 
 /**
- * The minimum timeout of a write. It may queue behind megabytes of other writes, perhaps on a slow disk, and no user is
- * waiting for it. Servers remember a numbered write for two minutes.
+ * The minimum timeout of a write. A write may queue behind megabytes of other writes, perhaps on a slow disk, and no
+ * user is waiting for it. Retries stay safe, since servers deduplicate them for two minutes.
  */
 const WRITE_MS = 60_000;
 
-/** How many times its size a heavy collection takes in memory while it is written: each decoded text is an object. */
+/**
+ * The factor by which a collection grows in memory when it is decoded to be stored in steps. Each element becomes an
+ * object.
+ */
 const DECODED_TIMES = 64;
 
 const memoryOf = (item: Item): number =>
@@ -54,13 +58,13 @@ export class Loader {
   #refused = 0;
   #failure: Failed | undefined;
 
-  /** `keeps`: keys that are there already stay as they are. */
+  /** With `keeps`, existing keys are not overwritten. */
   constructor(context: Context, keeps: boolean) {
     this.#context = context;
     this.#keeps = keeps;
   }
 
-  /** The number of keys that were acknowledged, without those that were kept. */
+  /** The number of keys written and acknowledged. Excludes existing keys that were left unchanged. */
   get stored(): number {
     return this.#stored;
   }
@@ -98,7 +102,7 @@ export class Loader {
     return this.#send(new Map([[name, item]]), this.#large);
   }
 
-  /** Resolves when nothing is under way any more. */
+  /** Sends the remaining batches, and waits for all writes in flight. */
   async end(): Promise<void> {
     if (this.#batches !== undefined) await this.#sendAll(this.#batches);
     await this.#window.drain();
@@ -181,7 +185,7 @@ export class Loader {
   }
 }
 
-/** A Redis has no partitions, and accepts any keys together, so it counts as one. */
+/** The number of partitions. A Redis counts as one partition, since it accepts any keys in one command. */
 async function partitionsOf({ cluster, call }: Context): Promise<number> {
   try {
     const ranges = await cluster.keyRanges(call);

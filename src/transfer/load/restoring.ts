@@ -1,15 +1,15 @@
 /**
  * The writes that store the keys of a file. They are idempotent: each sets a whole value and an absolute expiry time.
  *
- * A string is written with SET, which is the fastest of all commands, and a collection with RESTORE. Several strings that do not expire
- * go with MSET, and all else that is stored together is the work of a script.
+ * A string is written with SET, the fastest command, and a collection with RESTORE. A batch of strings without expiry
+ * uses MSET, and any other batch uses a script.
  */
 import { payloadOf } from '../../redis/rdb/payload.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import { RefusedError, UncertainError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';
 
-/** `keeps`: a key that is there already stays as it is. */
+/** The command that stores one record. With `keeps`, an existing key is not overwritten. */
 export function restoring(record: KeyRecord, keeps = false): Words {
   const { key, value, expiresAtMs } = record;
   if (record.isCollection !== true) {

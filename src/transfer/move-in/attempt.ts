@@ -1,4 +1,7 @@
-/** A move in under one id, by PSYNC or by scan: until it is cut over, is to be given up, is interrupted, or must begin anew. */
+/**
+ * One attempt at `move-in`, by PSYNC or by scan, under one move id. It ends when the move is cut over, given up or
+ * interrupted, or must start over.
+ */
 import { counted } from '../../common/text/amounts.ts';
 import { AbortedError, PiazzaError } from '../../client/errors.ts';
 import { sampleDifferences, type SampleOptions } from '../compare/sample.ts';
@@ -18,8 +21,8 @@ import { SourceFence } from './source-fence.ts';
 import { CountWriteDetector, StreamWriteDetector, type WriteDetector } from './write-detectors.ts';
 
 /**
- * The commit's timeout, which must outlast a failover of the cluster. If it is too short, the cluster may end the move
- * after the fence was lifted.
+ * The timeout for committing the cut-over, which must outlast a failover of the cluster. Otherwise the cluster may
+ * still commit after the source was made writable again.
  */
 const COMMIT_MS_MAX = 10_000;
 const LISTEN_STEP_MS = 1_000;
@@ -51,7 +54,10 @@ export class Attempt {
     this.#deps = deps;
   }
 
-  /** `isNew`: nothing was copied under this id. @throws RestartError, or a PiazzaError if it cannot go on. */
+  /**
+   * `isNew` means that nothing was copied under this move id yet.
+   * @throws RestartError if the move must start over, or a PiazzaError if it cannot continue.
+   */
   async run(isNew: boolean): Promise<Outcome> {
     const { spool, reporter } = this.#deps;
     let outcome: Outcome = 'cut-over';
@@ -98,7 +104,7 @@ export class Attempt {
     const { context, endpoint, spool, reporter } = this.#deps;
     const { id: moveId, skip } = spool.record;
     const mover = scanMoverIn(context, { from: endpoint, moveId, skip, say: reporter.say });
-    // Slots may move during a scan, so the masters are looked for anew.
+    // Slots may migrate during a scan, so the masters are rediscovered on each call.
     let { sources } = this.#deps;
     const masters = async (): Promise<readonly Server[]> => {
       const now = await Sources.open(endpoint, context.call);

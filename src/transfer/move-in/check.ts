@@ -1,4 +1,4 @@
-/** Runs the check of a move in against its sources. */
+/** Runs the preflight check of `move-in` against the source servers. */
 import type { Context } from '../context.ts';
 import { type CheckFinding, checkMove } from '../check/check.ts';
 import { type Endpoint, Server } from '../remote/server.ts';
@@ -11,7 +11,7 @@ export interface CheckOptions {
   readonly dir: string | undefined;
 }
 
-/** The check selects databases, so it has connections of its own. */
+/** Opens separate connections, because the check changes the selected database. */
 export async function findingsAbout(
   sources: Sources,
   { skip, dir }: CheckOptions,

@@ -1,4 +1,4 @@
-/** Giving up a move in, and the messages printed after a cut-over. */
+/** Abandons a `move-in`, and builds the messages printed after a cut-over. */
 import { formatAddress } from '../../common/address.ts';
 import { isUnderWay, moveText } from '../../common/move.ts';
 import type { Context } from '../context.ts';
@@ -27,7 +27,10 @@ export const notInMove = ({ dir }: Spool): Error =>
     `this cluster is not in the move of ${dir}: name its cluster with --connect, or delete ${dir} if that is gone`,
   );
 
-/** The caller must first lift all fences that can be lifted. */
+/**
+ * Abandons the move, and deletes what it copied. The caller must first try to make the source writable again
+ * (`liftFences`).
+ */
 export async function giveUp(spool: Spool, context: Context, say: Say): Promise<void> {
   const { id, previousId, stage, fences, hadFunctions } = spool.record;
   const api = await MoveApi.open(context);
@@ -43,7 +46,7 @@ export async function giveUp(spool: Spool, context: Context, say: Say): Promise<
   say('given up: what was copied is deleted, and the source is as it was');
 }
 
-/** Gives up a move whose spool is lost. */
+/** Abandons a move whose local directory (the spool) is lost. */
 export async function giveUpWithoutSpool(context: Context, say: Say): Promise<void> {
   const api = await MoveApi.open(context);
   const state = await api.state();

@@ -1,4 +1,7 @@
-/** Changes `min-replicas-to-write` at one server of a source, checks it, and puts it back. */
+/**
+ * Fences a source server (makes it refuse writes) by raising `min-replicas-to-write`. Also verifies and restores that
+ * setting.
+ */
 import { formatAddress } from '../../common/address.ts';
 import { isList } from '../../common/reply.ts';
 import type { World } from '../context.ts';
@@ -9,7 +12,7 @@ import type { Spool } from '../spool/spool.ts';
 import type { FenceRecord } from '../spool/records.ts';
 
 export const MIN_REPLICAS = 'min-replicas-to-write';
-/** With 0, the setting above has no effect. */
+/** If this setting is 0, `min-replicas-to-write` has no effect. */
 const MAX_LAG = 'min-replicas-max-lag';
 export const FENCED = { minReplicas: 1_000, maxLag: 10 };
 

@@ -1,5 +1,6 @@
 /**
- * A move into this cluster, from its start or from where an earlier process has left it.
+ * Runs a move into this cluster, or resumes one from the state that an earlier process saved in the move's directory
+ * (the spool).
  *
  * Invariant: a move's id is saved in the spool before it is sent to the cluster, so every move that has begun can be
  * resumed.
@@ -24,8 +25,8 @@ import { giveUp, notInMove, wayBackOf } from './endings.ts';
 import { areFenced, liftFences } from './fence-settings.ts';
 
 /**
- * The limit of consecutive restarts that never reach the stream. Each costs the source a dump, and another would fail
- * too.
+ * The maximum number of consecutive restarts that never get as far as the replication stream. Each restart makes the
+ * source produce a dump, and further tries are unlikely to succeed.
  */
 const RESTARTS_MAX = 3;
 
@@ -68,7 +69,7 @@ export class MoveIn {
     this.#options = options;
   }
 
-  /** Returns false if it was interrupted. */
+  /** Returns false if the move was interrupted. */
   async run(): Promise<boolean> {
     const { context, reporter } = this.#deps;
     const spool = this.#spool;

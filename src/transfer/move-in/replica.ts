@@ -1,7 +1,9 @@
 /**
- * The mover by PSYNC: a link and an applier for each source, with its spool between them.
+ * Moves data in by acting as a Redis replica (PSYNC). For each source, a `Link` writes the replication data to local
+ * files (the spool), and an `Applier` applies them to the cluster.
  *
- * `receive` runs the links, and `run` the appliers, because the links go on for a while after the cut-over.
+ * `receive` runs the links, and `run` the appliers. They are separate because the links stay open for a while after the
+ * cut-over.
  */
 import type { Context } from '../context.ts';
 import { AbortedError } from '../../client/errors.ts';
@@ -40,7 +42,7 @@ export interface ReplicaDeps {
   readonly say: (line: string) => void;
 }
 
-/** All that belongs to one source. */
+/** The state of one source. */
 export interface Feed {
   readonly source: Source;
   readonly link: Link;
@@ -61,7 +63,7 @@ export class Replica implements Mover {
   #running = AbortSignal.abort();
   #hasBadDump = false;
 
-  /** `isNew`: no earlier start has asked for a dump in this move. */
+  /** `isNew` means that no earlier run of this move has requested a dump. */
   static async open(deps: ReplicaDeps, record: MoveRecord, isNew: boolean): Promise<Replica> {
     const { context, sources, spool, say } = deps;
     const { world } = context;
@@ -93,7 +95,7 @@ export class Replica implements Mover {
     this.feeds = feeds;
   }
 
-  /** The progress of the slowest source's phase. A source that is past that phase counts with all its keys. */
+  /** Progress in the phase of the slowest source. For a source that is past that phase, all keys count as done. */
   get progress(): MoveProgress {
     const nowMs = this.#deps.context.world.monotonicMs();
     const phase = PHASES.find((one) => this.feeds.some((feed) => phaseOf(feed) === one)) ?? 'following';
@@ -109,21 +111,21 @@ export class Replica implements Mover {
   }
 
   /**
-   * Whether the next run can resume. Not with an incomplete dump, or one that failed its check, since a new dump may
-   * pass.
+   * Whether the next run can reuse the spool. False if a dump is incomplete, or failed validation (a fresh dump may
+   * pass).
    */
   get isResumable(): boolean {
     return !this.#hasBadDump && this.feeds.every(({ link }) => link.spool?.hasWholeDump === true);
   }
 
-  /** The commands and transactions that were divided among partitions since this start. */
+  /** The number of commands and transactions that were split across partitions in this run. */
   get divided(): number {
     return this.feeds.reduce((all, { applier }) => all + (applier?.progress.divided ?? 0), 0);
   }
 
   /**
-   * A line for each refused command whose keys were copied instead in this run. Applications may send such commands
-   * again.
+   * A warning for each command that Piazza refused in this run, so that its keys were copied instead. Applications may
+   * still send these commands after the cut-over.
    */
   get refusals(): readonly string[] {
     return [...this.#refusals.values()];
@@ -222,7 +224,10 @@ function phaseOf({ link, applier }: Feed): (typeof PHASES)[number] {
 const offsetOf = async (feed: Feed): Promise<number> =>
   offsetIn(await (await feed.source.server()).info('replication'), feed);
 
-/** The replication offset in the source's INFO. It means nothing unless the spool has the same history. */
+/**
+ * The replication offset in the source's INFO. Throws if the replication id differs from the spool's, since the offsets
+ * are then not comparable.
+ */
 export function offsetIn(info: ReadonlyMap<string, string>, { source, link }: Feed): number {
   const { id, offset } = replicationIn(info, source.name);
   if (id !== link.spool?.replicationId) throw moveError(`the move is not linked to ${source.name}`);

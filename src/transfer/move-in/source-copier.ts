@@ -1,4 +1,7 @@
-/** Reads keys at one source of a move by PSYNC, and writes them to the cluster as a move by scan does. */
+/**
+ * Copies individual keys from a source to the cluster. A move by PSYNC falls back to this when it cannot apply a
+ * replicated command.
+ */
 import { type Key, key } from '../../common/ids.ts';
 import { Failure, isList } from '../../common/reply.ts';
 import type { Context } from '../context.ts';
@@ -56,7 +59,7 @@ export class SourceCopier implements KeyCopier {
   copy(keys: readonly Key[], signal: AbortSignal): Promise<number> {
     return this.#repeat(signal, async () => {
       const connections = (this.#connections ??= await this.#open(signal));
-      // A server that lacks a part of the stream must not be read.
+      // Check the replication id before reading: a server with a different id may lack part of the stream.
       await this.#offsetAt(connections);
       const counts = await Promise.all([connections.from.counts(), connections.to.counts()]);
       for (const database of new Set(counts.flatMap((side) => [...side.keys()])))

@@ -1,11 +1,12 @@
 /**
- * Blocks writes at the masters of a source: with `min-replicas-to-write` too high, writers get `NOREPLICAS`, and
- * readers go on. `CLIENT PAUSE` would end by itself, and release writes that nobody copies. Replicas get the same
- * setting, for a later failover.
+ * Fences (blocks writes at) the masters of a source by setting `min-replicas-to-write` too high: writers get
+ * `NOREPLICAS`, and reads continue. `CLIENT PAUSE` is unsuitable, because it times out, and the released writes would
+ * never be copied. Replicas get the same setting, in case of a later failover.
  *
  * Invariants
- *   1. A server's own settings are in the spool before they are changed, and until they are put back.
- *   2. From the commit on, the spool names each server whose fence was not seen to hold.
+ *   1. A server's original settings are saved in the move's directory (the spool) before they are changed, and kept
+ *      until they are restored.
+ *   2. Once the cut-over commits, the spool lists every server whose fence could not be confirmed.
  */
 import { formatAddress } from '../../common/address.ts';
 import type { PiazzaError } from '../../client/errors.ts';
@@ -28,10 +29,10 @@ import {
 import { replicasOf, type SourceReplica } from './source-replicas.ts';
 import type { Observation, WriteDetector } from './write-detectors.ts';
 
-/** How long a source without a fence must be seen to take no writes. */
+/** How long an unfenced source must show no writes before the cut-over commits. */
 const STILL_MS = 1_000;
 
-/** `unknown`: the setting may be changed, but nothing shows that it works. */
+/** The result of fencing a server. `unknown`: the setting may have changed, but its effect could not be confirmed. */
 type Raising = 'fenced' | 'unchanged' | 'unknown';
 
 export class SourceFence implements Fence {
@@ -44,10 +45,10 @@ export class SourceFence implements Fence {
   /** The result of raising the fence at each master and replica, by name. */
   #raisings = new Map<string, Raising>();
   #isFenced = false;
-  /** Resolves when a source without a fence was watched long enough. The rest is copied meanwhile. */
+  /** Resolves when an unfenced source has been watched for `STILL_MS`. The remaining data is copied meanwhile. */
   #watched = Promise.resolve();
 
-  /** `find` gives the masters, and rejects if the move does not fit them any more. */
+  /** `find` returns the source's masters, and rejects if its topology no longer matches the move's. */
   constructor(deps: FenceDeps, find: () => Promise<readonly Server[]>, writeDetector: WriteDetector) {
     this.#deps = deps;
     this.#find = find;
@@ -102,7 +103,7 @@ export class SourceFence implements Fence {
     this.#expectNoWrites(await this.#writeDetector.observe(this.#isFenced, signal));
   }
 
-  /** To be called between `verify` and the commit. */
+  /** Saves which servers were fenced, and which were not. Call between `verify` and the commit. */
   async recordOutcome(): Promise<void> {
     const { spool } = this.#deps;
     const fences = spool.record.fences.filter(

@@ -1,11 +1,17 @@
-/** The replicas of a source's masters. `CONFIG SET` is not replicated, and a failover makes one of them take writes. */
+/**
+ * Finds the replicas of a source's masters, so that writes can be blocked there too: `CONFIG SET` is not replicated,
+ * and a failover would make a replica writable.
+ */
 import { type Address, formatAddress } from '../../common/address.ts';
 import { mastersOf, Server } from '../remote/server.ts';
 import { withoutAnswer } from '../remote/sources.ts';
 import type { FenceRecord } from '../spool/records.ts';
 import { settingsOf } from './fence-settings.ts';
 
-/** A replica that takes longer to answer stays unfenced, since writers may be waiting. */
+/**
+ * The timeout for a replica. A slower replica is left unfenced, since the application's writes may be blocked
+ * meanwhile.
+ */
 const ANSWER_MS_MAX = 1_000;
 
 export interface SourceReplica {
@@ -27,7 +33,10 @@ export async function replicasOf(master: Server, signal: AbortSignal): Promise<r
   return Promise.all((await addressesOf(master)).map(open));
 }
 
-/** A replica that announces no port, as a move does, is never promoted. */
+/**
+ * The addresses of a master's replicas. Skips replicas that announce no port, such as the move's own link, since they
+ * are never promoted.
+ */
 async function addressesOf(master: Server): Promise<readonly Address[]> {
   const shard = (await mastersOf(master)).find(({ endpoint }) => formatAddress(endpoint) === master.name);
   if (shard?.slots !== undefined) return shard.replicas;

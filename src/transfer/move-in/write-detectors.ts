@@ -7,14 +7,17 @@ import { type Feed, offsetIn } from './replica.ts';
 
 export interface Observation {
   readonly line: string;
-  /** False if the source does not show whether there was a write. */
+  /** True for a definite write. False if the source gives no way to tell. */
   readonly isWrite: boolean;
 }
 
 export interface WriteDetector {
   /** Starts watching for writes. */
   begin(masters: readonly Server[]): Promise<void>;
-  /** The first writes since the last call. `isFenced`: the masters have refused writes all that time. */
+  /**
+   * Reports the first few writes since the last call. `isFenced` says that the masters were set to refuse writes
+   * throughout.
+   */
   observe(isFenced: boolean, signal: AbortSignal): Promise<readonly Observation[]>;
   end(): void;
 }
@@ -99,13 +102,13 @@ interface ChangeCount {
   /** NaN if the server does not report the count. */
   readonly changes: number;
   readonly savedAt: string | undefined;
-  /** Before Redis 7, scripts pass the fence. */
+  /** False before Redis 7, where scripts can write despite `min-replicas-to-write` (the fence). */
   readonly obeysFence: boolean;
 }
 
 /**
- * Detects writes by INFO's count of changes, when there is no stream. Expiry does not raise the count, but some reads
- * do, so a fence is trusted more.
+ * Detects writes from `rdb_changes_since_last_save`, when there is no replication stream. Expiry does not raise this
+ * counter, but some reads do, so it is ignored while the source is reliably fenced.
  */
 export class CountWriteDetector implements WriteDetector {
   #counts = new Map<Counted, ChangeCount>();

@@ -1,4 +1,4 @@
-/** Asks both sides of a move out what `findings.ts` needs. It writes nothing. */
+/** The preflight check of `move-out`: gathers facts about source and target for `findings.ts`. It writes nothing. */
 import { isList } from '../../common/reply.ts';
 import type { Context } from '../context.ts';
 import type { CheckFinding } from '../check/finding.ts';
@@ -80,7 +80,7 @@ async function wallMsAt(server: Server): Promise<number | undefined> {
   return seconds === undefined ? undefined : 1_000 * seconds + (microseconds ?? 0) / 1_000;
 }
 
-/** A move sends `PIAZZA`, `FT._CATALOG` and `XRESTORE` itself, and tries `HPEXPIRETIME`. */
+/** Commands that moves send themselves, and that therefore do not count as used by applications. */
 const OF_MOVES = /^(piazza|ft\._catalog|xrestore|hpexpiretime)\b/;
 
 async function lackingCommands(own: Server, other: Server): Promise<Calls> {

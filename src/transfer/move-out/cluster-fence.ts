@@ -1,7 +1,9 @@
 /**
- * Blocks writes to this cluster during the cut-over of a move out: writers get `READONLY`, and readers go on.
+ * The fence that blocks writes to this cluster during the cut-over of `move-out`: writers get `READONLY`, and reads
+ * continue.
  *
- * Invariant: the id of a fence is in the directory before it is raised, so the next start lifts it after a crash.
+ * Invariant: a fence's id is saved in the move's directory before the fence is raised, so the next run can lift it
+ * after a crash.
  */
 import { PiazzaError } from '../../client/errors.ts';
 import { newMoveId, type MoveApi } from '../cluster/move-api.ts';
@@ -19,7 +21,7 @@ export class ClusterFence implements Fence {
   readonly #say: (line: string) => void;
   #raising: Promise<void> = Promise.resolve();
 
-  /** No signal may end the calls of `cluster`, since an interrupted cut-over must still lift the fence. */
+  /** Calls on `cluster` must not be abortable, since an interrupted cut-over must still lift the fence. */
   constructor(cluster: MoveApi, directory: OutDirectory, say: (line: string) => void) {
     this.#cluster = cluster;
     this.#directory = directory;

@@ -1,4 +1,4 @@
-/** What can be said about the target of a move out before it begins. */
+/** Derives obstacles and warnings from facts about the target, before `move-out` begins. */
 import { counted, durationText } from '../../common/text/amounts.ts';
 import type { CheckFinding } from '../check/finding.ts';
 import { type Calls, callsText } from '../check/used-commands.ts';

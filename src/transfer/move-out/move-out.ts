@@ -1,8 +1,8 @@
 /**
- * A move out of this cluster, from its start or from where an earlier process has left it.
+ * Runs a move out of this cluster, or resumes one that an earlier process began.
  *
- * Invariant: once the move is cut over, it writes nothing more to the target. A Piazza target enforces that itself. For
- * a Redis target the move's directory does, so writing `isCutOver` is the commit.
+ * Invariant: once the move is cut over, it writes nothing more to the target. A Piazza target enforces this itself.
+ * With a Redis target, the flag `isCutOver` in the move's directory enforces it, so saving that flag is the commit.
  */
 import { isDeepStrictEqual } from 'node:util';
 
@@ -45,7 +45,7 @@ export function reportDone(order: OrderOptions | undefined, say: (line: string) 
   say('cut over already');
 }
 
-/** Lifts a fence whose directory is lost, or whose move is cut over. */
+/** Lets the cluster accept writes again, when the move's directory is lost or the move is already cut over. */
 export async function liftAnyFence(context: Context, say: (line: string) => void): Promise<void> {
   const cluster = await MoveApi.open(context);
   const state = await cluster.state();
@@ -65,7 +65,7 @@ export class MoveOut {
     this.#options = options;
   }
 
-  /** Returns false if it was interrupted. */
+  /** Returns false if the move was interrupted. */
   async run(): Promise<boolean> {
     const { context, reporter } = this.#deps;
     const directory = this.#directory;
@@ -157,8 +157,8 @@ export class MoveOut {
         other: to,
         direction: 'out',
         skip,
-        // Keys go on expiring. A Piazza target keeps an expired key until the source reports it, and a Redis counts it
-        // until it notices the expiry.
+        // Keys keep expiring during the comparison. A Piazza target keeps an expired key until the source reports its
+        // deletion. A Redis target counts an expired key until it gets around to deleting it.
         catchUp: () => (piazza === undefined ? mover.catchUp() : mover.finish()),
         mayKeepExpired: piazza === undefined || mover.mayKeepExpired,
       });

@@ -1,4 +1,4 @@
-/** The state of a move out, stored as JSON in its directory. It contains no password. */
+/** The state of a `move-out`, stored as JSON in the move's directory. It contains no password. */
 import { flag, list, oneOf, optional, record, text } from '../../common/wire/shape.ts';
 import type { MoveDirectory, RecordFile } from '../spool/move-directory.ts';
 import { type Access, accessShape, parsed } from '../spool/records.ts';
@@ -15,7 +15,7 @@ export interface OutRecord {
   readonly to: Access;
   readonly isToPiazza: boolean;
   readonly skip: readonly string[];
-  /** The fence id of the last cut-over, written before the fence is raised. */
+  /** The id under which the last cut-over blocked (fenced) the cluster's writes. Saved before writes are blocked. */
   readonly fenceId?: string | undefined;
   readonly isCutOver: boolean;
 }
@@ -41,5 +41,5 @@ export const OUT_RECORD: RecordFile<OutRecord> = {
   advice: 'move-out --give-up without --dir lifts its fence',
 };
 
-/** Unlike a spool, this directory holds no data. */
+/** The directory of a `move-out`. Unlike that of a `move-in`, it holds no key data. */
 export type OutDirectory = MoveDirectory<OutRecord>;

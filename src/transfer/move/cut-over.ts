@@ -1,7 +1,7 @@
 /**
  * Ends a move: waits until the lag is small, fences the writers of the source, copies the rest, compares, and commits.
  *
- * Invariant: when this has ended, the move is known to be committed, or the fence is lifted.
+ * Invariant: when a cut-over returns or throws, either the move is known to be committed, or the fence is lifted.
  */
 import type { World } from '../context.ts';
 import { AbortedError, type PiazzaError } from '../../client/errors.ts';

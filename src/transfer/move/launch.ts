@@ -15,7 +15,7 @@ export interface Launch<Record> {
   readonly order: OrderOptions | undefined;
   /** The error message if another process holds the directory, and neither `--cut-over` nor `--give-up` was given. */
   readonly running: string;
-  /** Returns false if it was interrupted. */
+  /** Runs the move. Returns false if the move was interrupted. */
   run(deps: SupervisorDeps, directory: MoveDirectory<Record>): Promise<boolean>;
 }
 

@@ -1,7 +1,8 @@
 /**
- * `--cut-over` and `--give-up` are *orders*, carried out by the process that runs the move. Another process sends an
- * order over the lock's socket, as a line of JSON, and gets JSON lines back: what to print, and finally the outcome. If
- * the sender disconnects, its order is withdrawn.
+ * Delivers the operator's commands `--cut-over` and `--give-up` (called *orders* here) to the process that runs the
+ * move. That process listens on a Unix socket, which also locks the move's directory. A sender writes its order as a
+ * line of JSON, and gets JSON lines back: messages to print, and finally the outcome. If the sender disconnects, its
+ * order is cancelled.
  */
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
@@ -19,7 +20,7 @@ export interface CutOverOptions {
   readonly areWritersStopped: boolean;
   /** Trust the operator that the writers are stopped, even if the source cannot show it. */
   readonly isUnverified?: boolean | undefined;
-  /** How long writers may be held. */
+  /** How long writes may be blocked. */
   readonly pauseMs: number;
 }
 
@@ -27,7 +28,7 @@ export type OrderOptions = CutOverOptions | { readonly kind: 'give-up' };
 
 export interface Order {
   readonly options: OrderOptions;
-  /** Whether the order comes from this process's own command line. The process then ends with the order. */
+  /** Whether the order comes from this process's own command line. If so, the process exits when the order finishes. */
   readonly isOwn: boolean;
   /** Aborts when the order is withdrawn. */
   readonly signal: AbortSignal;
@@ -51,7 +52,7 @@ const answerShape = record<Answer>({
   code: optional(text(64)),
 });
 
-/** The order that is being carried out. There is one at a time. */
+/** Holds the order in progress. Only one order runs at a time. */
 export class Orders {
   readonly #reporter: Reporter;
   #current: (Order & { readonly socket?: Socket }) | undefined;

@@ -1,4 +1,7 @@
-/** What `supervisor.ts` and `cut-over.ts` need to know of a move, in or out. All errors are `PiazzaError`s of one line. */
+/**
+ * The interfaces through which `supervisor.ts` and `cut-over.ts` drive a move in either direction. All errors are
+ * `PiazzaError`s with a one-line message.
+ */
 import type { MoveProgress } from './progress.ts';
 import type { CutOverOptions } from './orders.ts';
 
@@ -8,7 +11,7 @@ export interface Mover {
   run(signal: AbortSignal): Promise<void>;
   /** Resolves when all of the source's changes before this call are copied. Call only while `run` is active. */
   catchUp(): Promise<void>;
-  /** Like `catchUp`, once writers are stopped. Also copies whatever is left until the cut-over. */
+  /** Like `catchUp`, but called once writers are stopped. Also copies anything that was deferred to the cut-over. */
   finish(): Promise<void>;
 }
 

@@ -1,17 +1,20 @@
 /**
- * How far a move has come, and its line for the operator.
+ * The progress of a move, and the status line that shows it.
  *
  *     copying  [##########··········]   51%  12345 keys  about 2 min 5 s left
  */
 import { durationText } from '../../common/text/amounts.ts';
 
 export interface MoveProgress {
-  /** `receiving` and `checking` are for a dump. `waiting`: the source reports no changes, so the one copy is made at the cut-over. */
+  /**
+   * `receiving` and `checking` only occur with a dump. `waiting` means that the source cannot report changes, so all
+   * data is copied during the cut-over.
+   */
   readonly phase: 'receiving' | 'checking' | 'copying' | 'following' | 'waiting';
   /** The keys done in this phase, and the estimated number at the source. */
   readonly keys: number;
   readonly keysInAll: number;
-  /** Everything that the source had this long ago is copied. Undefined outside the phase `following`. */
+  /** The replication lag: all writes older than this are copied. Undefined outside the phase `following`. */
   readonly lagMs: number | undefined;
 }
 
@@ -23,7 +26,7 @@ export const isCaughtUp = ({ lagMs = Infinity }: MoveProgress): boolean => lagMs
 export const leftOf = ({ phase, keys, keysInAll, lagMs = Infinity }: MoveProgress): number =>
   phase === 'following' ? lagMs : Math.max(0, keysInAll - keys);
 
-/** `bar` draws a share between 0 and 1. */
+/** Formats the status line. `bar` renders a fraction between 0 and 1. */
 export function progressLine(
   progress: MoveProgress,
   leftMs: number | undefined,

@@ -1,4 +1,7 @@
-/** What a move prints: lines on standard output, and its progress, as a bar on a terminal and otherwise as a line now and then. */
+/**
+ * Prints a move's messages to standard output, and shows its progress: as a bar on a terminal, and otherwise as
+ * periodic lines.
+ */
 import type { Context } from '../context.ts';
 import { Pace } from '../pace.ts';
 import { barText, Progress } from '../progress.ts';
@@ -6,7 +9,8 @@ import { isCaughtUp, leftOf, type MoveProgress, progressLine, secondsText } from
 
 const LOOK_MS = 100;
 /**
- * How often the pace is sampled. The lag rises between two of its measurements, which must not be mistaken for a trend.
+ * How often progress is sampled to estimate the remaining time. Sampling faster would mistake the lag's normal rise
+ * between two measurements for a trend.
  */
 const PACE_MS = 1_000;
 const PLAIN_LINE_MS = 10_000;

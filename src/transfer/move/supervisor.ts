@@ -37,7 +37,7 @@ export async function supervise(plan: Plan, deps: SupervisorDeps, signal: AbortS
       async (stop) => void (end.outcome = await serveOrders(plan, deps, stop)),
     ]);
   } catch (error) {
-    // What the mover sends after the commit is refused.
+    // After the commit, the target refuses the mover's writes. That error is expected, and ignored.
     const mayBeCommitted = end.outcome === 'cut-over' || end.outcome instanceof UnknownCommitError;
     if (!mayBeCommitted || !(error instanceof PiazzaError)) throw error;
   }

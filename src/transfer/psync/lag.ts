@@ -1,6 +1,6 @@
 /**
- * The lag behind one source: the time since the latest moment whose writes are all committed here. Never an
- * underestimate.
+ * Measures the replication lag behind one source: the age of the newest sampled offset that the cluster has committed.
+ * The result is an upper bound.
  */
 
 /** At this limit, every other sample is dropped. */
@@ -15,7 +15,10 @@ export class Lag {
   #samples: Sample[] = [];
   #reachedMs: number;
 
-  /** Until a sample is reached, the lag counts from a second before `startMs`, so that it never looks caught up. */
+  /**
+   * Until a sampled offset is committed, the lag is counted from a second before `startMs`, so that the move does not
+   * look caught up.
+   */
   constructor(startMs: number) {
     this.#reachedMs = startMs - 1_000;
   }

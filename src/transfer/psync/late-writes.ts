@@ -9,7 +9,7 @@ import { quoted } from '../../common/text/quoted.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { RequestParser } from '../../redis/protocol/request.ts';
 
-/** `PFCOUNT` is a read that updates a cache in its value. */
+/** Replicated commands that are not client writes. `PFCOUNT` only updates a cache inside its value. */
 const HARMLESS = /^(?:PFCOUNT|PING|REPLCONF|SELECT|MULTI|EXEC|S?PUBLISH)$/;
 
 const KEY_BYTES_MAX = 60;
@@ -34,14 +34,17 @@ export class LateWrites {
   readonly #parser = new RequestParser();
   readonly #named = { others: new Set<string>(), keys: new Set<string>(), fields: new Set<string>() };
   readonly #removed = { keys: 0, fields: 0 };
-  /** The key of the last command, if that was HDEL. Valkey deletes a hash whose last field has expired, and does not count it. */
+  /**
+   * The key of the previous command, if that was HDEL. When a hash's last field expires, Valkey also sends a DEL, but
+   * counts no expired key.
+   */
   #hash: Buffer | undefined;
 
   get hasRemovals(): boolean {
     return this.#removed.keys + this.#removed.fields > 0;
   }
 
-  /** The first chunk begins with a command. */
+  /** Parses the next chunk of the stream. The first chunk must start at a command boundary. */
   push(chunk: Buffer): void {
     this.#parser.push(chunk);
     for (let next = this.#parser.next(); next !== undefined; next = this.#parser.next()) {
@@ -50,7 +53,10 @@ export class LateWrites {
     }
   }
 
-  /** `bySource`: what has expired or was evicted meanwhile. If that is not known, no removal is named. */
+  /**
+   * Describes the client writes found. `bySource` counts what the source itself has expired or evicted meanwhile;
+   * without it, no deletion is reported.
+   */
   writes(bySource: Removed | undefined): readonly string[] {
     const removals = (['keys', 'fields'] as const).flatMap((kind) => {
       const surplus = this.#removed[kind] - (bySource?.[kind] ?? Infinity);

@@ -1,6 +1,6 @@
 /**
- * Acts as a replica of one source, and writes what arrives to its spool. A link that breaks is reopened, and resumes
- * after the last byte in the spool.
+ * Acts as a replica of one source, and writes what arrives to local files (the spool). A broken link is reopened, and
+ * resumes after the last byte in the spool.
  *
  * The link announces no port, so that no Sentinel tries to promote it, and does not offer dual-channel replication. It
  * acknowledges only what the cluster has committed, so that `WAIT` at the source keeps its guarantee.
@@ -17,7 +17,7 @@ import type { Received } from './sync-reader.ts';
 import { ReplicaSocket } from './replica-socket.ts';
 import { type Endpoint, greetingOf, refusalOf } from '../remote/server.ts';
 
-/** The source keeps a short backlog, so the link is opened again soon. */
+/** The delay before reconnecting. It is short because the source's replication backlog is limited. */
 const REDIAL_MS = 200;
 const ACK_MS = 1_000;
 
@@ -59,7 +59,7 @@ export class Link {
   #isBroken = false;
   readonly #changes = new Changes();
 
-  /** `spool`: what an earlier start has left. */
+  /** `spool` is the spool left by an earlier run, if any. */
   constructor(deps: LinkDeps, spool: SourceSpool | undefined) {
     this.#deps = deps;
     this.#spool = spool;
@@ -69,7 +69,10 @@ export class Link {
     return this.#spool;
   }
 
-  /** Resolves when the source has begun to answer, or with undefined at the signal. */
+  /**
+   * Resolves with the spool once it exists, which for a new move is when the source accepts PSYNC. Resolves with
+   * undefined if the signal aborts.
+   */
   async untilSpool(signal: AbortSignal): Promise<SourceSpool | undefined> {
     return (await this.#changes.until(() => this.#spool !== undefined, signal)) ? this.#spool : undefined;
   }
@@ -80,7 +83,10 @@ export class Link {
     this.#online?.send(['REPLCONF', 'ACK', `${committed}`]);
   }
 
-  /** Resolves when the signal aborts. @throws RestartError, or a PiazzaError if it cannot go on. */
+  /**
+   * Resolves when the signal aborts.
+   * @throws RestartError if the move must start over, or a PiazzaError if it cannot continue.
+   */
   async run(signal: AbortSignal): Promise<void> {
     try {
       for (; !signal.aborted; await this.#deps.world.sleep(REDIAL_MS, signal))
@@ -98,7 +104,7 @@ export class Link {
     this.#isBroken = true;
   }
 
-  /** Ends only with an error. */
+  /** Connects and receives data. Never returns normally. */
   async #connect(signal: AbortSignal): Promise<void> {
     const { source } = this.#deps;
     const socket = new ReplicaSocket(source.endpoint, signal);
@@ -150,8 +156,8 @@ export class Link {
   }
 
   /**
-   * Accepts a new replication id. A spool that has lost its tail normally gets the same bytes again, but a failover may
-   * have changed them.
+   * Accepts a new replication id after a failover. Fails if the spool has lost bytes that were already applied, since
+   * the new master may resend different bytes for those offsets.
    */
   async #adopt(spool: SourceSpool, replicationId: string): Promise<void> {
     if (replicationId === spool.replicationId) return;

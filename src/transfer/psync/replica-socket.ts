@@ -1,4 +1,4 @@
-/** The connection over which a source feeds its replica. It is read only as fast as the spool is written. */
+/** The replication connection to a source. It is read only as fast as the data can be written to disk (the spool). */
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 
@@ -14,8 +14,8 @@ import { type Endpoint, KEEP_ALIVE_MS, tlsOf } from '../remote/server.ts';
 const READ_AHEAD_BYTES = 1024 * 1024;
 
 /**
- * How many timeouts the source may stay silent. It pings every 10 s. The default gives a minute, after which its own
- * replicas give up, too.
+ * How long the source may stay silent, as a multiple of the request timeout. A source pings every 10 s. With the
+ * default timeout this is a minute, like Redis' `repl-timeout`.
  */
 const SILENCE_TIMEOUTS = 2;
 
@@ -46,7 +46,7 @@ export class ReplicaSocket {
     if (!this.#socket.writableNeedDrain) this.#socket.write(encodeCommand(words));
   }
 
-  /** @throws ConnectionError when the connection has ended, or the source is silent; AbortedError at the signal. */
+  /** @throws ConnectionError if the connection has ended or timed out, or AbortedError if the signal aborts. */
   async next(): Promise<Received> {
     for (;;) {
       const next = this.#unread.shift();

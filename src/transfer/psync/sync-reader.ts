@@ -1,17 +1,17 @@
 /**
- * Reads what a source sends to its replica, in pieces of any size.
+ * An incremental parser for what a Redis master sends to its replica.
  *
  *     replies to the handshake ─┬─ +CONTINUE [id] ─────────────────────────────────────┬─ the stream
  *                               └─ +FULLRESYNC id offset ─┬─ $length, the dump ────────┤
  *                                                         └─ $EOF:mark, the dump, mark ┘
  *
- * Bare newlines, with which a source shows that it is alive, may stand before any line.
+ * The master may send bare newlines as keep-alives before any line.
  */
 import { quoted } from '../../common/text/quoted.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 
 export type Received =
-  /** Any other reply. `error` is undefined for one that is no error. */
+  /** A reply other than +FULLRESYNC or +CONTINUE. `error` is undefined on success. */
   | { readonly kind: 'reply'; readonly error: string | undefined }
   | { readonly kind: 'full-resync'; readonly replicationId: string; readonly offset: number }
   | { readonly kind: 'continue'; readonly replicationId: string | undefined }
@@ -83,7 +83,7 @@ export class SyncReader {
     return bytes.length === 0 ? undefined : { kind: 'dump', bytes };
   }
 
-  /** Holds back what may be the start of the mark. */
+  /** Reads a dump that ends with an EOF mark. Trailing bytes that could be the start of the mark stay buffered. */
   #marked(mark: Buffer): Received | undefined {
     const at = this.#rest.indexOf(mark);
     if (at === 0) {

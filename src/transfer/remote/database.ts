@@ -1,4 +1,4 @@
-/** One database of a store, with a connection to each master. */
+/** One numbered database of a Redis, Redis Cluster or Piazza, with a connection to each master. */
 import { type Key, key as keyOf, keyBytes, SLOTS } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { isList, type Reply } from '../../common/reply.ts';
@@ -7,17 +7,17 @@ import { AnswerError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';
 import type { Master, Server } from './server.ts';
 
-/** What differs between servers: old ones lack commands, and hosted ones forbid them. */
+/** A server's capabilities. Old versions lack some commands, and hosted services forbid some. */
 export interface Abilities {
-  /** MEMORY USAGE. */
+  /** Whether MEMORY USAGE is available. */
   readonly hasSizes: boolean;
   /** Whether MEMORY USAGE can understate a string's length, because runs of zeros take no space. */
   readonly hasSparseStrings: boolean;
-  /** DUMP takes some microseconds for each element, while other clients wait. */
+  /** Whether DUMP blocks other clients for a few microseconds per element. */
   readonly hasSlowDumps: boolean;
-  /** PEXPIRETIME. */
+  /** Whether PEXPIRETIME is available. */
   readonly hasInstants: boolean;
-  /** HPEXPIRETIME. */
+  /** Whether HPEXPIRETIME is available. */
   readonly hasFieldTimes: boolean;
 }
 
@@ -90,7 +90,7 @@ export class Database {
   }
 }
 
-/** Reads the reply to SCAN or one of its relatives. */
+/** Parses the reply to SCAN, HSCAN, SSCAN or ZSCAN. */
 export function pageIn(reply: Reply, server: Server): { cursor: string; texts: readonly Buffer[] } {
   const [cursor, texts] = isList(reply) ? reply : [];
   if (!(cursor instanceof Buffer)) throw strange(server);

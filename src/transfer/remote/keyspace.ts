@@ -1,15 +1,18 @@
 /**
  * Which databases of one Redis have keys, and how many.
  *
- * Hosted services leave sections out of INFO. So a list without database 0 is checked with DBSIZE, and if the list is empty or wrong,
- * each database is counted.
+ * Hosted services omit sections of INFO. So if INFO does not list database 0, that is verified with DBSIZE. If INFO's
+ * list is empty or wrong, each database is counted with SELECT and DBSIZE.
  */
 import { DATABASES_MAX } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { moveError } from '../move-error.ts';
 import type { Server } from './server.ts';
 
-/** The number of databases counted in one pipeline: the default 16, and one more. */
+/**
+ * The number of databases counted in one pipeline. It exceeds Redis' default of 16, so one pipeline usually finds the
+ * last database.
+ */
 export const COUNTED_TOGETHER = 17;
 
 export interface KeyCount {
@@ -26,7 +29,10 @@ type Counted = Pick<Server, 'name' | 'ask' | 'info'>;
 export const keysInAll = (keyspace: Keyspace): number =>
   [...keyspace.values()].reduce((sum, { keys }) => sum + keys, 0);
 
-/** The connection must be in database 0, and is left there. @throws RefusedError if the server does not say. */
+/**
+ * The connection must be in database 0, and is left there.
+ * @throws RefusedError if the server does not reveal its key counts.
+ */
 export async function keyspaceOf(server: Counted): Promise<Keyspace> {
   const listed = listedIn(await server.info('keyspace'));
   if (listed.has(0)) return listed;

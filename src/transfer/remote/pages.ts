@@ -1,4 +1,4 @@
-/** Reads a large value page by page, so that it fills no memory here, and does not hold up its server. */
+/** Reads a large value page by page, to bound this process's memory and to avoid blocking the server. */
 import { type Key, keyBytes } from '../../common/ids.ts';
 import { isList, type Reply } from '../../common/reply.ts';
 import { doubleOf } from '../../redis/commands/parse/double.ts';
@@ -11,7 +11,7 @@ import { type Database, FIRST_CURSOR, pageIn, strange, textsOf } from './databas
 const PAGE_BYTES = 1 << 20;
 const PAGE_ELEMENTS_MAX = 4_096;
 
-/** What HPEXPIRETIME says of a field that has expired since it was read. */
+/** HPEXPIRETIME's reply for a missing field, such as one that has expired since HSCAN returned it. */
 const GONE = -2;
 
 const READERS = { hash: hashPages, set: setPages, zset: sortedSetPages, list: listPages } as const;

@@ -142,7 +142,10 @@ export class Server {
     }
   }
 
-  /** If this process was held up, the reply may be there already: timers run before sockets are read. */
+  /**
+   * Handles a timeout, but polls the socket once more first: timers run before I/O, so after a stall of this process
+   * the reply may already be waiting.
+   */
   #onSilence(): void {
     const { receivedBytes } = this.#wire;
     const isDue = this.#waiting.length > 0;
@@ -224,8 +227,8 @@ export interface Master {
 }
 
 /**
- * A cluster node that is mistaken for a standalone server would give only its own keys. So if INFO does not say,
- * CLUSTER is tried.
+ * Whether the server is a Redis Cluster node. Tries CLUSTER SLOTS if INFO does not say, since treating a node as
+ * standalone would miss the other nodes' keys.
  */
 async function isInCluster(server: Server): Promise<boolean> {
   const enabled = (await server.info('cluster')).get('cluster_enabled');

@@ -1,7 +1,7 @@
 /**
  * The servers that a move copies from: a single server, or the masters of a Redis Cluster. Each has a connection for
- * commands such as INFO and CONFIG. That connection is reopened on demand, and survives an interrupt, so that a fence
- * can still be lifted.
+ * commands such as INFO and CONFIG. That connection is reopened on demand, and survives an interrupt, so that an
+ * aborted cut-over can still make the source writable again.
  */
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { Context } from '../context.ts';
@@ -117,7 +117,7 @@ export class Sources {
   readonly slots: readonly string[];
   readonly #closing: AbortController;
 
-  /** Signal and timeout are only for the opening, so that a wrong address shows soon. */
+  /** The signal and timeout apply only to the first connection, so that a wrong address fails quickly. */
   static async open(endpoint: Endpoint, { signal, timeoutMs }: Context['call']): Promise<Sources> {
     const masters = await mastersAt({ ...endpoint, timeoutMs }, signal);
     const timeout = { timeoutMs: endpoint.timeoutMs };

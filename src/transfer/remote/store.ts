@@ -56,7 +56,7 @@ interface Facts {
 }
 
 export class Store {
-  /** `host:port`, as it was reached. */
+  /** The `host:port` that accepted the first connection. */
   readonly name: string;
   readonly isPiazza: boolean;
   /** The Redis version that the store reports. */
@@ -120,8 +120,8 @@ export class Store {
   }
 
   /**
-   * Sums the first number of an INFO field, such as the 3 in `calls=3,…`, over all masters. `absent` is the default if
-   * a section has only other fields. Returns undefined if a master gives no value.
+   * Sums the first number of an INFO field, such as the 3 in `calls=3,…`, over all masters. `absent` is used if a
+   * master returns the section, but without this field. Returns undefined if a master gives no value.
    */
   async sumOf(section: string, field: string, absent?: number): Promise<number | undefined> {
     let sum = 0;
@@ -155,7 +155,8 @@ export class Store {
   /**
    * Uses every connection, so that no server closes one for being idle.
    *
-   * @throws ConnectionError if one has ended; RefusedError with the code MOVED if a slot has another master by now.
+   * @throws ConnectionError if a connection has closed; RefusedError with the code MOVED if a slot's master has
+   * changed.
    */
   async check(): Promise<void> {
     const databases = [this.main, ...(await Promise.all(this.#databases.values()))];
@@ -216,8 +217,8 @@ async function endsDatabases(gateway: Server, reply: Reply): Promise<boolean> {
 }
 
 /**
- * Yields database numbers in groups; the caller stops at the first that does not exist. Only a Piazza with more than
- * 256 databases is sure to support listing the non-empty ones.
+ * Yields database numbers in groups; the caller stops at the first database that does not exist. PIAZZA KEYSPACE lists
+ * the non-empty databases, but is used only beyond 256, since older versions, which have at most 256, lack it.
  */
 async function* databasesOf(gateway: Server): AsyncGenerator<readonly number[]> {
   for (let from = 0; from <= EARLIER_DATABASES_MAX; from += COUNTED_TOGETHER)
@@ -231,7 +232,10 @@ async function* databasesOf(gateway: Server): AsyncGenerator<readonly number[]> 
 const connectionsTo = (masters: readonly Master[], signal: AbortSignal): Promise<readonly Server[]> =>
   Promise.all(masters.map(({ endpoint }) => Server.open(endpoint, { signal })));
 
-/** A slave of a ring would show only its own keys. */
+/**
+ * Throws if the server is a single slave of a partitioned cluster rather than its gateway, since a slave shows only its
+ * own keys.
+ */
 async function checkGateway(server: Server): Promise<void> {
   const reply = await server.ask(['PIAZZA', 'WHERE', NO_KEY]);
   if (reply instanceof Failure && reply.text === askTheGateway.text)

@@ -1,6 +1,7 @@
 /**
- * Reads a large stream with XINFO, XPENDING and XRANGE, as rows (`redis/types/stream/layout.ts`). Its first part has all but the
- * entries, so the pending ids are in memory together.
+ * Reads a large stream with XINFO, XPENDING and XRANGE, and converts it to Piazza's rows
+ * (`redis/types/stream/layout.ts`). The first part holds everything except the entries, so all pending ids are in
+ * memory at once.
  */
 import { type Key, keyBytes } from '../../common/ids.ts';
 import { Failure, isList, type Reply } from '../../common/reply.ts';
@@ -44,7 +45,7 @@ const GONE = /^(NOGROUP|WRONGTYPE|ERR no such key)/;
 
 export interface PagedStream {
   readonly pages: AsyncIterable<Part>;
-  /** Detects changes to the consumer groups, which Redis does not report. */
+  /** A checksum that detects changes to the consumer groups, which Redis' client tracking does not report. */
   readonly groupsChecksum: number;
 }
 
@@ -98,7 +99,7 @@ class StreamPages {
     return reply instanceof Failure ? undefined : this.#factsIn(reply);
   }
 
-  /** Redis 6.2 counts neither what was added nor what was deleted. */
+  /** The stream's header row. Redis 6.2 reports neither `entries-added` nor `max-deleted-entry-id`. */
   headOf(about: Facts): StreamRow {
     const length = this.#countIn(about.get('length'));
     const head = {
@@ -123,7 +124,10 @@ class StreamPages {
     }
   }
 
-  /** Entries that were added after `about` are left out, since the head does not count them. */
+  /**
+   * Yields `first`, then the entries. Entries added after the XINFO reply `about` are left out, since the header row
+   * does not count them.
+   */
   async *pages(first: readonly StreamRow[], about: Facts, bytes: number): AsyncGenerator<Part> {
     yield partOf(first);
     const count = elementsPerPage(Number(about.get('length')), bytes);

@@ -9,7 +9,7 @@ import type { Store } from './store.ts';
 
 export interface Listener {
   changed(key: Key): void;
-  /** Any key may have changed: the store was flushed, or cannot tell. */
+  /** Called when any key may have changed: the store was flushed, or has lost track of its changes. */
   missed(): void;
 }
 
@@ -46,7 +46,7 @@ export class Tracking {
   }
 
   /**
-   * Resolves when all that the servers knew of before the call has been reported.
+   * Resolves when the listener has received every change that the servers knew of before this call.
    *
    * @throws ConnectionError if a link has broken, so that reports may be lost.
    */
@@ -62,8 +62,8 @@ export class Tracking {
 }
 
 /**
- * Checks the command as well as the code: a server with too many clients also says `ERR`, but may accept a connection
- * later.
+ * Whether the server forbids tracking. The refused command is checked as well as the error code, since a server with
+ * too many clients also says `ERR`, but only temporarily.
  */
 const isForbidden = (error: unknown): boolean =>
   error instanceof CommandRefusedError &&

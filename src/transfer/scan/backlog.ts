@@ -1,12 +1,12 @@
 /**
- * What a move by scan has still to copy. It copies in *rounds*, one after the other:
+ * The keys that a move by scan still has to copy. The source *reports* changed keys through client tracking, and the
+ * move copies them in consecutive *rounds*:
  *
- *     hear all reports so far ─► take the reported keys ─► read each at the source, and replace or delete it at the target
+ *     await all reports so far ─► dequeue their keys ─► read each at the source ─► replace or delete it at the target
  *
- * Invariant: if a key differs between source and target, then it is in this backlog, or being copied in the current
- * round, or its report is still to come, or a scan of both sides is due or has not passed it yet. So a key that is
- * reported while being copied waits for the next round, and once a round ends with no scan due, all that the source did
- * before that round is copied.
+ * Invariant: every key that differs between source and target is in this backlog, is being copied, has a report in
+ * flight, or will be reached by a pending or running scan of both sides. So a key that is reported while being copied
+ * waits for the next round. When a round ends with no scan due, all writes made before that round are copied.
  */
 import type { Key } from '../../common/ids.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
@@ -41,12 +41,12 @@ export class Backlog {
     this.#bytesMax = bytesMax;
   }
 
-  /** Whether changes may have been missed since the last scan began. A scan that is under way is of no use then. */
+  /** Whether changes may have been missed since the last scan began. If so, a running scan must start over. */
   get isScanDue(): boolean {
     return this.#isScanDue;
   }
 
-  /** Whether a scan should pause for the reported keys. */
+  /** Whether so many keys are reported that a running scan should pause to copy them. */
   get isCrowded(): boolean {
     return this.#bytes > this.#bytesMax * CROWDED_SHARE;
   }
@@ -68,7 +68,7 @@ export class Backlog {
     this.#isScanDue = true;
   }
 
-  /** To be called when all further changes will be reported, and before the scan reads anything. */
+  /** Call after change tracking is active, and before the scan reads its first key. */
   beginScan(): void {
     this.#isScanDue = false;
   }

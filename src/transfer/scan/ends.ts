@@ -1,4 +1,4 @@
-/** What the scan mover needs of its source and its target. It knows neither their kind nor the direction of the move. */
+/** The interfaces of the source and target of a move by scan. They hide whether each side is a Redis or a Piazza. */
 import type { Key } from '../../common/ids.ts';
 import type { Keyspace } from '../remote/keyspace.ts';
 import type { Listener } from '../remote/tracking.ts';

@@ -1,6 +1,7 @@
 /**
- * The streams that were copied, with the checksum of each copy. Redis reports neither XGROUP, XREADGROUP nor XACK, so all streams are
- * read again whenever the target must be exact. Only those with another checksum are written.
+ * Remembers a checksum for each copied stream. Redis' client tracking does not report XGROUP, XREADGROUP or XACK, so
+ * all streams are read again whenever the target must be exactly up to date. Only streams whose checksum has changed
+ * are rewritten.
  */
 import type { Key } from '../../common/ids.ts';
 import { KeyMap } from '../../common/util/key-map.ts';

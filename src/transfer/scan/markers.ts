@@ -1,6 +1,7 @@
 /**
- * Makes certain that a fenced Piazza has reported all its changes. Slaves report to the gateway on links of their own, so no reply
- * proves that. But each partition reports in order: a *marker* key is set and deleted in each, and its report is awaited.
+ * Waits until a write-blocked (fenced) Piazza has delivered all its client tracking reports. A PING cannot prove that,
+ * since slaves send reports to the gateway over separate links. But each partition's reports are ordered, so a *marker*
+ * key is set and deleted in every partition, and the markers' reports are awaited.
  */
 import { randomUUID } from 'node:crypto';
 

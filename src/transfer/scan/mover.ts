@@ -53,7 +53,7 @@ export class ScanMover implements Mover {
   readonly #waiters: Waiter[] = [];
   readonly #said = new Set<string>();
   #phase: MoveProgress['phase'] = 'copying';
-  /** When the last whole round began. */
+  /** The start time of the last complete round. All earlier writes are copied. */
   #copiedUntilMs = 0;
   #rest = new AbortController();
   #hasOpened = false;
@@ -79,7 +79,10 @@ export class ScanMover implements Mover {
     return this.#tally.hasRescanned || this.#isUntracked;
   }
 
-  /** Resolves when the signal aborts. It repairs broken links by itself. Rejects with a one-line `PiazzaError` if it cannot go on. */
+  /**
+   * Copies until the signal aborts, reconnecting when a link breaks. Rejects with a one-line `PiazzaError` if the move
+   * cannot continue.
+   */
   async run(signal: AbortSignal): Promise<void> {
     try {
       while (!signal.aborted)
@@ -99,7 +102,7 @@ export class ScanMover implements Mover {
     return this.#awaitRound(false);
   }
 
-  /** If the source reports no changes, all is copied now. */
+  /** Runs the final round. If the source does not allow change tracking, this round copies all data. */
   finish(): Promise<void> {
     return this.#awaitRound(true);
   }

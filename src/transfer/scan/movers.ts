@@ -1,4 +1,4 @@
-/** Builds the scan mover with its source and target, for a move in and for a move out. */
+/** Builds a `ScanMover` with its source and target, for `move-in` and for `move-out`. */
 import type { Context } from '../context.ts';
 import { MoveApi } from '../cluster/move-api.ts';
 import { withSignal } from '../tasks.ts';
@@ -32,7 +32,7 @@ export interface MoveOutOptions extends MoversOptions {
   readonly to: Endpoint;
   /** The target's context, if the target is a Piazza. */
   readonly piazza: Context | undefined;
-  /** Returns the id of the fence that is in effect when `finish` is called. */
+  /** Returns the id of the fence that blocks the source's writes while `ScanMover.finish` runs. */
   readonly fenceId: () => string | undefined;
 }
 
@@ -78,11 +78,17 @@ export function scanMoverOut(context: Context, options: MoveOutOptions): ScanMov
 const moverOf = ({ world }: Context, { skip, say }: MoversOptions, open: OpenEnds): ScanMover =>
   new ScanMover({ open, world, say, isSkipped: skipping(skip) });
 
-/** The API retries no write after the signal aborts, so no old write can land after those of the next connections. */
+/**
+ * Binds the API to `signal`, so that it stops retrying before a reconnect. Otherwise an old write could land after
+ * newer writes.
+ */
 const targetOf = (context: Context, signal: AbortSignal): Promise<MoveApi> =>
   MoveApi.open(withSignal(context, signal));
 
-/** The node that was named may be the one that has failed, so the nodes that were seen last are tried after it. */
+/**
+ * Returns a function that opens the store. If the node `named` is down, it tries the cluster nodes seen on the previous
+ * call.
+ */
 function reopening(named: Endpoint): (signal: AbortSignal) => Promise<Store> {
   let known: readonly Endpoint[] = [];
   return async (signal) => {

@@ -1,4 +1,4 @@
-/** Writes into a Piazza that is moving in: in batches, one after the other in each partition. */
+/** Writes to a Piazza that is the target of a move. Commands are batched, with one batch in flight per partition. */
 import { partitionOfKey } from '../../common/slot.ts';
 import { BatchWriter } from '../apply/batch-writer.ts';
 import { partOf } from '../apply/dump-passes.ts';
@@ -14,8 +14,8 @@ export class PiazzaWriter implements Writer {
   readonly #batches: BatchWriter<KeyCommand>;
 
   /**
-   * Gives each partition a new applied offset, so that no batch of an earlier writer can still be applied. Concurrent
-   * writers each need their own `source`.
+   * Sends each partition an empty batch first. This changes the offset that a batch must match, so delayed batches of
+   * an earlier writer are rejected. Concurrent writers each need their own `source`.
    */
   static async open(api: MoveApi, id: string, source = ''): Promise<PiazzaWriter> {
     const partitions = Array.from({ length: api.partitions }, (_, partition) => partition);

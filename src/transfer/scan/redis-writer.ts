@@ -13,7 +13,8 @@ export class RedisWriter implements Writer {
   readonly #name: string;
   readonly #named = new WeakSet<Server>();
   /**
-   * The target's count of evicted keys at the start. Undefined if it gives none, which the move's check warns about.
+   * The target's `evicted_keys` at the start. Undefined if INFO lacks that field; the move's preflight check then
+   * warns.
    */
   readonly #evicted: number | undefined;
 

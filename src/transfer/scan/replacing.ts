@@ -1,5 +1,6 @@
 /**
- * The commands that give a key at the target the value that was read. They may be repeated from the first one on.
+ * Builds the commands that overwrite a key at the target with the value read from the source. Rerunning a key's
+ * commands from the start is safe.
  *
  * A key gets its expiry time with its value. If it expires at the target while the source extends its TTL, nothing is
  * lost: that change is reported, and the whole value is written again.
@@ -53,7 +54,7 @@ export function replacementOf(database: number, { key, value }: RemoteKey, diale
   return dialect === 'piazza' && found.count === 1 ? restore : inSteps(addingParts(name, found.parts));
 }
 
-/** Only a stream has groups. */
+/** Chooses how pages are written. A stream, recognised by its `groupsChecksum`, needs special commands at a Redis. */
 const adderOf = ({ groupsChecksum }: { readonly groupsChecksum?: number }, dialect: Dialect) =>
   dialect === 'redis' && groupsChecksum !== undefined ? addingStream : addingParts;
 

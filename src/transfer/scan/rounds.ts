@@ -23,7 +23,10 @@ export interface Tally {
   /** The keys found by the current scan, and the number that the source had when it began. */
   keys: number;
   keysInAll: number;
-  /** Whether a scan began with keys at the target. A scan cannot find the expired keys that a Piazza keeps. */
+  /**
+   * Whether a scan began with a non-empty target. If so, a Piazza target may retain expired keys, since SCAN does not
+   * return them for deletion.
+   */
   hasRescanned: boolean;
 }
 
@@ -39,7 +42,7 @@ export class Rounds {
   readonly #ends: Ends;
   readonly #setting: Setting;
   readonly #window = new WriteWindow();
-  /** Database 0, and all in which either side has had keys. */
+  /** Database 0, and every database in which either side has had keys. */
   readonly #databases = new Set([0]);
   #streams = new KnownStreams();
   /** The function libraries as last copied, in JSON. */
@@ -51,7 +54,10 @@ export class Rounds {
     this.#setting = setting;
   }
 
-  /** Deletes what only the target has, and copies all else. It ends early if another scan becomes due. */
+  /**
+   * Deletes the keys that exist only at the target, and copies all keys of the source. Stops early if another scan
+   * becomes due.
+   */
   async scan(): Promise<void> {
     const { source, target } = this.#ends;
     const { backlog, tally } = this.#setting;
@@ -86,7 +92,7 @@ export class Rounds {
     await this.#drain();
   }
 
-  /** Copies what the source does not report. */
+  /** Copies what client tracking does not report: functions, search indexes and consumer groups. */
   async copyUnreported(): Promise<void> {
     const { source, target } = this.#ends;
     await this.#copyLibraries();
@@ -112,7 +118,8 @@ export class Rounds {
         await this.#add(keys, work);
         keys = [];
         bytes = 0;
-        // A broken link makes this scan useless, and servers close links that are idle.
+        // Ping both sides, to keep idle connections open, and to stop early if one has broken, which would invalidate
+        // this scan.
         await Promise.all([source.flush(false), target.check()]);
       }
       if (backlog.isCrowded) await this.copyReported();
@@ -152,7 +159,10 @@ export class Rounds {
     this.#libraries = JSON.stringify(texts);
   }
 
-  /** Resolves when the work is under way. A key is read only after its last write has ended, so no older value can overtake it. */
+  /**
+   * Starts `work` on batches of the keys, without awaiting its end. Work on a key waits for earlier work on that key,
+   * so an older value cannot overwrite a newer one.
+   */
   async #add(keys: readonly Key[], work: Work): Promise<void> {
     const { isSkipped } = this.#setting;
     for (const batch of batchesOf(bySlot([...KeyMap.of(keys).keys()].filter((key) => !isSkipped(key))))) {

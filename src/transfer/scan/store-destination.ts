@@ -1,4 +1,4 @@
-/** A store as the target of a move by scan. How its commands are sent depends on its kind. */
+/** A Redis or Piazza as the target of a move by scan. A `Writer` for that kind of server sends the commands. */
 import type { Key } from '../../common/ids.ts';
 import { dumpOf } from '../../redis/scripting/library-dump.ts';
 import { RefusedError } from '../../client/errors.ts';
@@ -26,7 +26,7 @@ export interface Writer {
   send(database: number, commands: readonly KeyCommand[]): Promise<void>;
   /** Replaces all libraries with those in a FUNCTION DUMP payload. */
   restoreFunctions(dump: Buffer): Promise<void>;
-  /** Runs a command on a search index, and returns its error. */
+  /** Runs a command on a search index. Returns the error reply, or undefined on success. */
   changeIndex(command: readonly Buffer[]): Promise<string | undefined>;
   /** @throws RefusedError if the store has lost keys. */
   check(): Promise<void>;
@@ -35,7 +35,7 @@ export interface Writer {
 export class StoreDestination implements Destination {
   readonly #store: Store;
   readonly #writer: Writer;
-  /** The catalog as it was last copied. A Redis does not list the aliases that it was given. */
+  /** The search indexes and aliases as last copied. Remembered because a Redis may be unable to list its aliases. */
   #copied: readonly CatalogItem[] = [];
 
   constructor(store: Store, writer: Writer) {

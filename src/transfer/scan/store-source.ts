@@ -1,4 +1,4 @@
-/** A store as the source of a move by scan. */
+/** A Redis or Piazza as the source of a move by scan. */
 import type { Key } from '../../common/ids.ts';
 import type { Keyspace } from '../remote/keyspace.ts';
 import type { Store } from '../remote/store.ts';
@@ -16,7 +16,10 @@ export interface SourceOptions {
   readonly isIndexSkipped: IsSkipped;
   readonly wallMs: () => number;
   readonly signal: AbortSignal;
-  /** Waits for the final change reports, at a store whose replies do not prove that all have arrived. */
+  /**
+   * Waits for the final client tracking reports. Needed for a Piazza, where a reply to PING does not prove that all
+   * reports have arrived.
+   */
   readonly awaitLastReports?: () => Promise<void>;
 }
 

@@ -27,7 +27,10 @@ import type { Part } from '../parts.ts';
  */
 const ADDED_MEANWHILE = 2n ** 62n;
 
-/** `pages`: as `remote/stream-pages.ts` gives them. */
+/**
+ * Yields the commands that build the stream. `pages` come from `remote/stream-pages.ts`: first the header and groups,
+ * then the entries.
+ */
 export async function* addingStream(
   name: Buffer,
   pages: AsyncIterable<Part>,

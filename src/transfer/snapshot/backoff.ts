@@ -5,7 +5,10 @@ import type { Context } from '../context.ts';
 /** How long to retry without an answer: longer than a failover takes. */
 const RETRY_MS_MAX = 30_000;
 
-/** A snapshot waits for up to two checkpoints. In a large store, each reads and writes tens of thousands of scattered pages. */
+/**
+ * How long to retry while a slave answers WAIT. A snapshot may wait for two checkpoints, and in a large store each
+ * checkpoint reads and writes tens of thousands of scattered pages.
+ */
 const CHECKPOINTS_MS = 600_000;
 
 const PAUSE_FIRST_MS = 5;

@@ -5,11 +5,12 @@
  *       ▲                                             └───────── a slave says no ◄──────┘          │
  *       └──────────── close all ◄─────────────────────────────────────┘   TornSnapshot ◄── GONE ───┘
  *
- * The rule (W8): TAKE is sent only when *all* slaves have answered HELD. A slave takes its snapshot only if it has held
- * its writes back ever since, so all were holding when the last HELD arrived. `slave/serving/backup/pause.ts` has the
- * slaves' side.
+ * HOLD makes a slave pause its writes, and TAKE makes it take the snapshot. The rule (W8): TAKE is sent only when *all*
+ * slaves have answered HELD. A slave takes its snapshot only if its writes have stayed paused since then, so all slaves
+ * were paused when the last HELD arrived. `slave/serving/backup/pause.ts` has the slaves' side.
  *
- * All snapshots are open until the end. If one is gone, nothing can take its place, and everything must be read again.
+ * All snapshots stay open until the end. A lost snapshot cannot be retaken for the same instant, so everything must
+ * then be read again.
  */
 import { addTo } from '../../common/util/add-to.ts';
 import { RefusedError } from '../../client/errors.ts';
@@ -28,7 +29,7 @@ const REST_MS = 300;
 interface Share {
   readonly owner: string;
   readonly partitions: readonly number[];
-  /** The partition by which commands are routed to this slave. */
+  /** The first of `partitions`. Commands name it so that the gateway routes them to this slave. */
   readonly first: number;
   readonly name: Buffer;
 }
@@ -81,7 +82,7 @@ export class ExactSnapshots {
     }
   }
 
-  /** Returns when all slaves have written what they can without holding anything back. */
+  /** Opens a snapshot at each owner, and waits until each has checkpointed as much as it can without pausing writes. */
   async #openAll(): Promise<void> {
     const backoff = new Backoff(this.#context);
     for (;;) {
@@ -92,7 +93,7 @@ export class ExactSnapshots {
     }
   }
 
-  /** Who owns what. `awaited`: a partition that will soon have another owner. */
+  /** The partitions of each owner. `awaited` is a partition that has no owner now, but will get one soon. */
   async #owners(): Promise<{ owned: ReadonlyMap<string, readonly number[]>; awaited: number | undefined }> {
     const { cluster, call } = this.#context;
     const { owners, slaves } = await cluster.ring(call);

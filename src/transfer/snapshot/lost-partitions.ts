@@ -35,7 +35,7 @@ export class LostPartitions {
   /**
    * Returns the ownerless partitions that are lost, as opposed to about to get a new owner.
    *
-   * @throws RefusedError if there are any, and the backup is to be whole.
+   * @throws RefusedError if a partition is lost, unless `mayMiss` is set.
    */
   async among(ownerless: readonly number[]): Promise<readonly number[]> {
     if (ownerless.length === 0) return [];

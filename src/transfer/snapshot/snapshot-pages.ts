@@ -3,7 +3,7 @@
  *
  *     database 0, page by page ─► its last page names the others ─► each of them, page by page
  *
- * A key can be moved from one database to another. So all must come from the same snapshot, or the key could be in neither.
+ * All databases must be read from the same snapshot. Otherwise a key that is moved between two of them could be missed.
  */
 import type { Words } from '../../client/words.ts';
 import { key, partition } from '../../common/ids.ts';
@@ -12,7 +12,7 @@ import type { KeyRecord } from '../../common/key-record.ts';
 import type { SnapshotWords } from './snapshot-words.ts';
 import type { Contents } from '../pipeline.ts';
 
-/** A snapshot has ended before everything was read that must be of the same instant. */
+/** Thrown when a snapshot is lost before it has been read completely. */
 export class TornSnapshot extends Error {
   override readonly name = 'TornSnapshot';
 }

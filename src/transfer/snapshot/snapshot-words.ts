@@ -25,8 +25,9 @@ const TELL_MS = 1_000;
 const RENEW_MS = 10_000;
 
 /**
- * A slave asks for pauses twelve times as long as its work (`rests.ts`). At that pace gigabytes would take hours, and
- * their before-images much disk. So after a minute the pauses shrink, down to `REST_SHARE_MIN` of what is asked.
+ * How long the pauses that a slave requests are honoured in full. A slave requests pauses twelve times as long as its
+ * work (`rests.ts`). At that pace gigabytes would take hours, and the old values kept for the snapshot would use much
+ * disk. So after this time the pauses shrink, down to `REST_SHARE_MIN` of the request.
  */
 const FULL_RESTS_MS = 60_000;
 const REST_SHARE_MIN = 1 / 6;
@@ -55,14 +56,17 @@ export class SnapshotWords {
   readonly #beganMs: number;
   #renewedMs: number;
 
-  /** `rate`: in bytes per second; 0: as fast as it goes. */
+  /** `rate` is the read limit in bytes per second, or 0 for none. */
   constructor(context: Context, rate: number) {
     this.#context = context;
     this.#throttle = new Throttle(context, rate);
     this.#beganMs = this.#renewedMs = context.world.monotonicMs();
   }
 
-  /** Returns the snapshot's name. `backup`: 16 hex digits, by which slaves know that snapshots belong together. */
+  /**
+   * Opens a snapshot of one slave's partitions, and returns its name. `backup` is an id of 16 hex digits, shared by all
+   * snapshots of a backup.
+   */
   async open([first = 0, ...others]: readonly number[], backup: string): Promise<Buffer> {
     const name = await this.#ask('OPEN', first, backup, ...others.map(String));
     if (!Buffer.isBuffer(name)) return strange('OPEN');
@@ -153,13 +157,13 @@ export async function reportDone({ cluster, call, world }: Context): Promise<voi
     await cluster.command([...SNAPSHOT, admin.done], { ...call, purpose: 'read' });
   } catch (error) {
     if (!(error instanceof PiazzaError)) throw error;
-    // Servers of earlier versions keep no time of the last backup. Their gateways expect a partition after the word.
+    // Older servers do not record backups. They reject the subcommand as unknown, or for lacking a partition argument.
     if (UNKNOWN.test(error.message) || error.message === 'no such partition') return;
     world.complain(`the backup is complete, but the cluster may not have recorded that: ${error.message}`);
   }
 }
 
-/** A server that is busy with a long script is asked again. */
+/** Turns a timeout into `LATE`, so that the read is retried: the server may be busy with a long script. */
 function waitingIfLate(error: unknown): Reply {
   if (error instanceof TimeoutError) return LATE;
   throw error;

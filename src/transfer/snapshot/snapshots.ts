@@ -17,8 +17,8 @@ import { pagesOf, TornSnapshot } from './snapshot-pages.ts';
 import type { SnapshotWords } from './snapshot-words.ts';
 
 /**
- * A snapshot keeps its slave from reusing space. So it covers at most this share of all partitions, and no further
- * partition is read from it after `AGE_MS_MAX`.
+ * An open snapshot keeps its slave from reusing disk space. So a snapshot covers at most this fraction of all
+ * partitions, and no further partition is started from it after `AGE_MS_MAX`.
  */
 const SHARE_MAX = 1 / 8;
 const AGE_MS_MAX = 600_000;
@@ -26,16 +26,19 @@ const AGE_MS_MAX = 600_000;
 /** The maximum number of attempts per partition. After that the backup fails, since it might never end. */
 const TRIES = 5;
 
-/** What a backup consists of. */
+/** The parameters and shared state of one backup or export. */
 export interface Plan {
-  /** 16 hex digits, by which slaves know that snapshots belong together. */
+  /** An id of 16 hex digits, shared by all snapshots of this backup. */
   readonly backup: string;
   readonly partitions: number;
   readonly lost: LostPartitions;
   readonly words: SnapshotWords;
   /** With --salvage, collects the damaged partitions, from which only the intact data was read. */
   readonly salvaged?: Set<number> | undefined;
-  /** Whether a torn partition resumes after its last complete key, in which case it is no longer from one instant. */
+  /**
+   * Whether to resume after the last complete key when a snapshot is lost. The partition's data is then no longer from
+   * one instant.
+   */
   readonly resumes?: boolean;
 }
 
@@ -43,7 +46,7 @@ export class Snapshots {
   readonly #context: Context;
   readonly #backoff: Backoff;
   readonly #plan: Plan;
-  /** The partitions that are not done, each with how often it was torn. */
+  /** The unfinished partitions, each with its number of interrupted attempts. */
   readonly #left: Map<number, number>;
   /** With `resumes`, the last complete key of each unfinished partition. */
   readonly #lastKeys = new Map<number, KeyRecord>();

@@ -1,4 +1,7 @@
-/** How the files of a spool are written and read. Only their owner may read them: they have all data of the source. */
+/**
+ * File helpers for the spool, the directory in which a move buffers the source's data. The files contain all of that
+ * data, so only their owner may read them.
+ */
 import { type FileHandle, open, readFile, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
@@ -41,7 +44,7 @@ export async function withFile<Result>(
   }
 }
 
-/** After a power loss, a file is there only if its name is on the disk, too. */
+/** Fsyncs a directory, so that new or renamed files in it survive a power loss. */
 export const syncFolder = (path: string): Promise<void> => withFile(path, 'r', (folder) => folder.sync());
 
 /** Replaces a file atomically: a crash leaves the old text or the new one. */

@@ -1,5 +1,5 @@
 /**
- * The stream of a source is kept in frames, so that a file shows where a crash has torn it, and where it is damaged.
+ * A source's replication stream is stored in checksummed frames, so that torn writes and corruption can be detected.
  *
  *     checksum (4 bytes) │ length (4) │ bytes of the stream
  *

@@ -1,6 +1,6 @@
 /**
- * Lets one process at a time use a directory. The lock is a Unix socket in it, at which the holder listens: so a process that was
- * killed keeps no lock, and others can talk to the holder.
+ * An exclusive lock on a directory. The holder listens on a Unix socket in the directory, so the lock is released if
+ * the holder is killed, and other processes can talk to the holder.
  *
  * Each process listens on a socket with a unique name, and only then connects to all other sockets. So if two processes
  * start together, at least one finds the other.
@@ -59,7 +59,7 @@ async function holderAmong(place: string, own: string): Promise<Socket | undefin
     const socket = connect(join(place, name));
     try {
       await once(socket, 'connect');
-      // The holder may end at any time. That shows as a closed connection.
+      // Ignore socket errors: if the holder exits, the caller sees the connection close.
       return socket.on('error', () => undefined);
     } catch (error) {
       if (!['ECONNREFUSED', 'ECONNRESET', 'ENOENT'].includes(codeOf(error) ?? '')) throw error;

@@ -96,7 +96,7 @@ const isAllowedWithout = (recordFile: string, name: string): boolean =>
 async function prepare(dir: string, recordFile: string): Promise<void> {
   await mkdir(dir, { recursive: true, mode: FOLDER_MODE });
   const names = await readdir(dir);
-  // Another process may have made it a spool meanwhile.
+  // The record file is acceptable: another process may just have begun a move here.
   if (!names.includes(recordFile) && !names.every((name) => isAllowedWithout(recordFile, name)))
     throw new UsageError(`${dir} is no spool, and is not empty: name a new directory with --dir`);
   // The directory may be a volume that belongs to another user. The files in it are private anyway.

@@ -1,4 +1,7 @@
-/** The JSON records in a spool, about its move and each source. They contain no password. */
+/**
+ * The JSON state files in the directory of a `move-in` (the spool): one for the move, and one per source. They contain
+ * no password.
+ */
 import { type Address, PORT_MAX } from '../../common/address.ts';
 import { type Key, key } from '../../common/ids.ts';
 import {
@@ -32,7 +35,7 @@ export interface Access {
   readonly 'tls-key'?: string;
 }
 
-/** The settings of a server before its writers were fenced. */
+/** A source server's original `min-replicas` settings, before the cut-over changed them to block writes (the fence). */
 export interface FenceRecord extends Address {
   readonly minReplicas: number;
   readonly maxLag: number;
@@ -53,17 +56,22 @@ export interface MoveRecord {
   /** If undefined, the move uses PSYNC unless the source refuses it. */
   readonly by?: 'psync' | 'scan' | undefined;
   readonly skip: readonly string[];
-  /** The slots of each master, as in `CLUSTER NODES`. One empty text for a server that is not in a Redis Cluster. */
+  /** The slots of each master, as in `CLUSTER NODES`. `['']` for a server that is not in a Redis Cluster. */
   readonly slots: readonly string[];
-  /** Whether the cluster had function libraries before. Otherwise they are deleted with the keys. */
+  /**
+   * Whether the cluster had function libraries before the move. If not, restarting or abandoning the move deletes all
+   * libraries along with the keys.
+   */
   readonly hadFunctions: boolean;
-  /** Written before a setting is changed, and removed after it is put back. */
+  /**
+   * The settings to restore. Each entry is saved before its server is changed, and removed once the server is restored.
+   */
   readonly fences: readonly FenceRecord[];
   /** The servers at which the last cut-over could not confirm the fence. */
   readonly unfenced?: readonly string[] | undefined;
 }
 
-/** Written once the dump is complete. */
+/** The state of one source. First written when its dump is complete. */
 export interface SourceRecord {
   readonly replicationId: string;
   readonly dumpOffset: number;

@@ -1,5 +1,6 @@
 /**
- * The folder of one source in a spool: its dump, its stream, its stale keys, and a record. The link writes it, and the applier reads it.
+ * The files in which a move buffers one source: its dump, its replication stream, the names of keys to copy again
+ * (stale keys), and a JSON state record. The replication link writes them, and the applier reads them.
  *
  * Invariants
  *   1. The record appears when the whole dump is durable, and only then does a reader get the end of the dump. So without a record,

@@ -1,11 +1,11 @@
 /**
- * The directory of a move in. One process at a time has it open.
+ * The spool: the working directory of a `move-in`. Only one process has it open at a time.
  *
  *     move.json          the record of the move
  *     lock-…             the socket of the process that has it open
  *     ID-0, ID-1, …      a folder for each source (`source-spool.ts`)
  *
- * Nothing is deleted but what has one of these names, and a directory with other things in it is never made a spool.
+ * Only files with these names are ever deleted, and a directory with other contents is never turned into a spool.
  */
 import { readdir, rm, statfs } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';

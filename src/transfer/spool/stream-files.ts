@@ -2,10 +2,10 @@
  * The stream of one source on disk: files of frames, each named by the replication offset after which it begins.
  *
  * Invariants
- *   1. Readers get only what is durable. So the cluster is never ahead of what a power loss leaves here, and what a source sends
- *      after `+CONTINUE` is what follows the data of the cluster, also after a failover.
+ *   1. Readers get only durable bytes. So after a power loss the cluster is never ahead of these files, and what a
+ *      source sends after `+CONTINUE` continues the cluster's data, even after a failover.
  *   2. Only the last file can be torn, and opening cuts it back to its last whole frame.
- *   3. Files are deleted from the oldest on.
+ *   3. Files are deleted oldest first.
  */
 import { type FileHandle, open, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import { Changes } from '../changes.ts';
 import { FRAME_BYTES_MAX, framed, unframed } from './frames.ts';
 import { damaged, FILE_MODE, readAt, syncFolder, withFile } from './files.ts';
 
-/** Disk space is freed one file at a time. */
+/** The size at which a new file is begun. Disk space is freed one file at a time. */
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
 
 const BLOCK_BYTES = 4 * FRAME_BYTES_MAX;
@@ -36,7 +36,7 @@ export class StreamFiles {
   #end: number;
   readonly #changes = new Changes();
 
-  /** `start`: the stream up to this offset is not needed. */
+  /** Opens the existing files, and deletes those that end at or before the offset `start`. */
   static async open(dir: string, start: number): Promise<StreamFiles> {
     const starts = (await readdir(dir))
       .flatMap((name) => /^stream-(\d+)$/.exec(name)?.slice(1) ?? [])
@@ -127,7 +127,7 @@ export class StreamFiles {
     return this.#open;
   }
 
-  /** Ends when all of a closed segment is read. */
+  /** Yields a segment's bytes block by block, and waits for more until the segment is closed. */
   async *#blocksOf(segment: Segment, signal: AbortSignal): AsyncGenerator<{ bytes: Buffer; end: number }> {
     const file = await open(segment.path, 'r');
     let at = 0;
