@@ -1,4 +1,4 @@
-/** What all stores have in common: which changes and bounds they accept, and how much a read of a range returns. */
+/** Helpers shared by all stores: validation of changes and range bounds, and size limits for range reads. */
 import { invariant } from '../common/invariant.ts';
 import { noteProgress } from '../common/progress.ts';
 import {
@@ -57,7 +57,7 @@ export function checkChange(change: TableChange): void {
 
 export function checkedChanges(changes: readonly TableChange[]): readonly Change[] {
   changes.forEach(checkChange);
-  return changes as readonly Change[]; // None is a job.
+  return changes as readonly Change[]; // `checkChange` has ruled out jobs.
 }
 
 /** A bound need not be a valid key: it may be empty. */

@@ -7,9 +7,9 @@
  * With LMDB alone, a commit waits for the disk twice and changes threads three times, and there is no safe mode without
  * these waits (`lmdb/io/lmdb-environment.ts`).
  *
- * A full disk is waited for. Damage that a read finds in the tables stops only their commits. Any other error is final: it is
- * reported once, later commits are ignored, and reads throw. This file knows neither what the records mean, nor whether its disk
- * is real.
+ * On a full disk, writes wait for space. If a read finds damage in the tables, only commits to the tables stop. Any
+ * other error is fatal: it is reported once, later commits are ignored, and reads throw. The engine does not interpret
+ * records, and runs on a real or a simulated disk.
  */
 import { Bug, invariant } from '../common/invariant.ts';
 import type {
@@ -39,42 +39,49 @@ import { SegmentLog } from './wal/segment-log.ts';
 
 export interface EngineOptions {
   readonly durability: Durability;
-  /** Keys that begin with this letter are a log, which is read only at the start (`wal/records.ts`). */
+  /** The key prefix of log records, which can be read back only at startup (`wal/records.ts`). */
   readonly logLetter?: string | undefined;
   /**
-   * Whether the space for two segments is allocated up front, so that a store of small records goes on when the disk is
-   * full.
+   * Whether to preallocate two WAL segments, so that a store with little data can still commit when the disk is full.
    */
   readonly isReserved?: boolean;
   /** Whether the log bypasses the page cache. This applies only with 'fsync', and where the system supports it. */
   readonly isDirect?: boolean;
   /**
-   * Whether commits must wait, because their effects pile up somewhere else. It is called again after tables have been
-   * written, and every few milliseconds.
+   * Backpressure: commits wait while this returns true. It is polled after each write to the tables, and every few
+   * milliseconds.
    */
   readonly isBehind?: (() => boolean) | undefined;
-  /** Whether a record of the tables matches its checksum. It is asked only when there is no index of keys. */
+  /** Whether a table record matches its checksum. Called only when there is no in-memory key index. */
   readonly isIntact?: (record: StoredRecord) => boolean;
-  /** Called when a deferred check is over without a damaged page. `trouble`: why it was given up. */
+  /**
+   * Called when the background check of the tables ends without finding a damaged page. `trouble` is the reason if the
+   * check was abandoned.
+   */
   readonly onChecked?: (trouble: string | undefined) => void;
   /** The pause between two runs of `checkFiles`. By default, it does not run by itself. */
   readonly checkEveryMs?: number;
-  /** Whether an incomplete log is accepted, and read as far as possible. The next start then takes it for complete. */
+  /**
+   * Whether to accept an incomplete WAL, and recover as much as possible. Later starts treat the result as complete.
+   */
   readonly isSalvaging?: boolean;
   /** Called when writes begin to wait for space on the disk, and when they go on. */
   readonly onFull?: (isFull: boolean) => void;
-  /** Called once, in a later turn, when a read or a check finds a damaged file. The store goes on as far as it can. */
+  /**
+   * Called once, in a later event-loop turn, when a read or a check finds a damaged file. The store keeps working as
+   * far as possible.
+   */
   readonly onDamage?: (why: string) => void;
   /**
-   * Called when a check finds damaged log records. That is harmless if all present log records are deleted within
-   * seconds.
+   * Called when a check finds damaged log records in the WAL. The caller can repair this by deleting all current log
+   * records within a few seconds.
    */
   readonly onLogDamage?: (why: string) => void;
-  /** Called once, when the store fails. It does nothing afterwards. */
+  /** Called once, when the store fails. The store is unusable afterwards. */
   readonly onFailure: (error: StoreFailure) => void;
 }
 
-/** What the engine runs on. */
+/** The engine's dependencies, real or simulated. */
 export interface EngineParts {
   readonly platform: Platform;
   readonly limits: StorageLimits;
@@ -102,7 +109,7 @@ export class StorageEngine implements OrderedStore {
   #isClosed = false;
   #hasToldDamage = false;
 
-  /** Opens the store, or creates it. Throws if the directory cannot be used, is damaged, or is not one of Piazza. */
+  /** Opens the store, or creates it. Throws if the directory is unusable, is damaged, or does not belong to Piazza. */
   constructor(parts: EngineParts, options: EngineOptions) {
     const { platform, limits } = parts;
     const { isIntact = () => true, isSalvaging = false } = options;
@@ -159,13 +166,19 @@ export class StorageEngine implements OrderedStore {
     this.#commits.commit(changes, done);
   }
 
-  /** Ends when all earlier commits are on disk, whatever the durability is. If the store fails, it throws or never ends. */
+  /**
+   * Waits until all earlier commits are on disk, regardless of the durability setting. If the store fails, this throws
+   * or never returns.
+   */
   *flush(): Task {
     yield* until((resolve) => this.commit([], () => this.#platform.loop.soon(resolve)));
     yield* this.#logOnDisk();
   }
 
-  /** Checks what a scrub of the tables does not see. Damage that it cannot mend goes to `onDamage`. */
+  /**
+   * Checks the files for damage that a scrub of the table records would miss. Damage that cannot be repaired is
+   * reported to `onDamage`.
+   */
   checkFiles(): Task {
     return this.#watch.check();
   }
@@ -208,13 +221,13 @@ export class StorageEngine implements OrderedStore {
       yield* until((resolve) => (this.#wakeClose = () => this.#platform.loop.soon(resolve)));
   }
 
-  /** Writes the records back into LMDB, so that an operator can downgrade to a version that keeps them there. */
+  /** Copies the WAL's records into LMDB, so that an operator can downgrade to a version that keeps them there. */
   #writeBack(): void {
     try {
       this.#lmdb.earlier.writeBack(this.#log.records);
       this.#log.marks.noteTransaction(this.#lmdb.file.transaction);
     } catch {
-      // The disk is full. Everything is in the log, too.
+      // The disk is full. Nothing is lost, since the WAL still has all records.
     }
   }
 
@@ -272,7 +285,9 @@ export class StorageEngine implements OrderedStore {
     }
   }
 
-  /** `reason` finds out what the failure comes from, if that is known only later. */
+  /**
+   * Marks the store as failed. If given, the task `reason` determines the root cause before the failure is reported.
+   */
   #fail(cause: unknown, reason?: Task<unknown>): StoreFailure {
     if (this.#failure !== undefined) return this.#failure;
     const what = `the store in ${this.#platform.files.dir} failed`;

@@ -1,6 +1,7 @@
 /**
- * The format of what servers keep on disk, in the journal and in each slave's identity. It rises with the feature version of the cluster
- * (`feature-version.ts`). A server that finds a later format than it knows leaves everything as it is, and says so.
+ * Checks the on-disk format version, which is stored in the coordination journal and in each slave's identity record.
+ * It rises with the cluster's feature version (`feature-version.ts`). A server that finds a newer format than it knows
+ * reports an error, and changes nothing.
  */
 
 export class LaterFormat extends Error {
@@ -8,8 +9,8 @@ export class LaterFormat extends Error {
 }
 
 /**
- * `format` is undefined in records from before there were formats. They are read like the first one.
- * @throws LaterFormat, whose message continues "the data in …".
+ * `format` is undefined in records that predate format versions. Such records count as format 1.
+ * @throws LaterFormat, whose message is meant to follow the words "the data in DIR".
  */
 export function checkFormat(format = 1, known: number): void {
   if (format > known)

@@ -1,9 +1,9 @@
 /**
  * What a store does when its disk is full: it waits, and writes when there is space again.
  *
- * A full disk is not a broken one, so nobody needs to give up a store because of another program's log file. Whoever
- * repeats work here writes everything again that no good flush has covered: NFS and thin volumes may say only with a flush
- * that there was no space, and have dropped it by then (fsync(2), ENOSPC).
+ * A full disk is not treated as a failure: a store should not be abandoned because of another program's log file.
+ * Retried work must rewrite everything since the last successful flush, because NFS and thin volumes may report ENOSPC
+ * only at the flush, after dropping the data (fsync(2)).
  */
 import { pause, type Platform } from './platform.ts';
 import type { Task } from './task.ts';
@@ -11,7 +11,7 @@ import type { Task } from './task.ts';
 /** `ENOSPC`, and `EDQUOT` on Linux and on macOS and BSD. */
 const FULL_NUMBERS = [28, 122, 69];
 
-/** Node names the errors of the system, LMDB gives their numbers. */
+/** Node reports system errors by name, and LMDB by number. */
 const FULL_CODES: readonly unknown[] = ['ENOSPC', 'EDQUOT', ...FULL_NUMBERS];
 
 /** `EIO`, which LMDB also reports when a full disk has taken only the first part of a write. */
@@ -22,7 +22,10 @@ const LOOK_MS = 250;
 /** With less free space than this, another try is not worth it. */
 const FREE_BYTES_MIN = 1_048_576;
 
-/** After this many checks of the free space, the work is retried in any case, since a quota has its own free space. */
+/**
+ * After this many checks of the free space, the work is retried regardless, since the reported free space does not
+ * reflect quotas.
+ */
 const LOOKS_MAX = 40;
 
 /**
@@ -36,7 +39,7 @@ export class FullDisk {
   readonly #onChange: (isFull: boolean) => void;
   #waiting = 0;
 
-  /** `onChange`: called when something begins to wait, and when nothing waits any more. */
+  /** `onChange` is called when the first operation starts waiting for space, and when the last one stops. */
   constructor(platform: Platform, onChange: (isFull: boolean) => void = () => undefined) {
     this.#platform = platform;
     this.#onChange = onChange;
@@ -51,7 +54,7 @@ export class FullDisk {
     }
   }
 
-  /** Repeats work that has failed, until there is space for it. Throws the first error that has another reason. */
+  /** Retries failed work until there is space for it. Rethrows any error other than a full disk. */
   *retry<Result>(error: unknown, work: () => Task<Result>): Task<Result> {
     yield* this.#checkIsFull(error);
     this.#waiting += 1;

@@ -5,7 +5,8 @@ export interface StorageLimits {
   /** The usual size of a segment of the WAL. */
   readonly segmentBytes: number;
   /**
-   * A start copies up to this much of the WAL into its new segment. Otherwise each start would leave a segment behind.
+   * At startup, up to this many bytes of the WAL are copied into the new segment. Otherwise each restart would leave a
+   * small segment behind.
    */
   readonly mergedBytes: number;
   /** With the durability 'os', the WAL is flushed after this many bytes. */
@@ -15,10 +16,10 @@ export interface StorageLimits {
   /** After a start, this many flushes must have been fast before one may block the main thread. */
   readonly fastFlushesMin: number;
   readonly direct: DirectLimits;
-  /** A transaction takes no more commits when it has this many changes, which take about a millisecond to prepare. */
+  /** An LMDB transaction stops batching commits at this many changes, which take about a millisecond to prepare. */
   readonly transactionChanges: number;
   /**
-   * A transaction takes no more commits when it has this many bytes, since its pages stay in memory until it is
+   * An LMDB transaction stops batching commits at this many bytes, since its dirty pages stay in memory until it is
    * written.
    */
   readonly transactionBytes: number;
@@ -26,15 +27,18 @@ export interface StorageLimits {
   readonly indexBytesMax: number;
   /** One event-loop turn checks or updates this many keys in the index, which takes about a millisecond. */
   readonly indexedKeys: number;
-  /** A start reads tables up to this size, in a few seconds. Larger ones get a deferred check. */
+  /**
+   * Tables up to this size are checked at startup, which takes a few seconds. Larger tables are checked in the
+   * background.
+   */
   readonly checkedBytesMax: number;
-  /** The deferred check is given up when the keys that were written meanwhile take more bytes than this. */
+  /** The background check is abandoned when the keys written during it exceed this many bytes. */
   readonly checkBacklogBytesMax: number;
-  /** One turn copies this many before-images for a long snapshot. */
+  /** How many before-images (old values kept for a long-lived snapshot) are copied per event-loop turn. */
   readonly imageSlice: { readonly keys: number; readonly bytes: number };
   /**
-   * When the keys that wait for their before-images exceed this, a snapshot stays at its version, and LMDB's file grows
-   * instead.
+   * The maximum bytes of keys whose before-images are still to be copied. Beyond it, the snapshot keeps its LMDB
+   * version pinned, and the file grows instead.
    */
   readonly imageBacklogBytesMax: number;
 }
@@ -42,13 +46,16 @@ export interface StorageLimits {
 export interface DirectLimits {
   /** The alignment of memory, positions and lengths. A disk with larger blocks answers `EINVAL`. */
   readonly blockBytes: number;
-  /** A file grows by this much at once, since a flush that makes it longer waits for the file system's journal, too. */
+  /**
+   * The step by which a file is extended. A flush that extends a file is slower, since it also waits for the file
+   * system's journal.
+   */
   readonly growthBytes: number;
-  /** Longer appends go through the page cache. */
+  /** The largest append that uses direct I/O. Longer appends go through the page cache. */
   readonly stagedBytesMax: number;
 }
 
-/** The limits of a server. */
+/** The limits used in production. */
 export const storageLimits = (): StorageLimits => ({
   segmentBytes: 16 << 20,
   mergedBytes: 4 << 20,

@@ -1,10 +1,10 @@
 /**
- * What the storage engine needs of the operating system: an event loop, and the files of one directory. Servers use those of Node
- * (`io/`), and the simulation has its own. All calls on files throw the system's errors.
+ * The storage engine's interfaces to the operating system: an event loop, and the files of one directory. `io/`
+ * implements them on Node, and the simulation has fakes. File operations throw the system's errors unchanged.
  */
 import { type Task, until } from './task.ts';
 
-/** Whether a callback that is planned keeps the process from ending. */
+/** Whether a scheduled callback keeps the process alive (`foreground`) or not. */
 export type Urgency = 'foreground' | 'background';
 
 export interface EventLoop {
@@ -38,12 +38,12 @@ export interface Files {
   has(name: string): boolean;
   /** Creates the file if it is missing. */
   open(name: string): OpenFile;
-  /** A file that is missing is no error. */
+  /** Does nothing if the file is missing. */
   remove(name: string): void;
   /** Makes the names in the directory durable. Flushing the files does not do that. */
   flushNames(): void;
   freeBytes(): Task<number>;
-  /** Memory that a `DirectFile` accepts. Undefined where the system has none. */
+  /** Allocates block-aligned memory for a `DirectFile`. Undefined if the system does not support that. */
   alignedMemory(length: number, blockBytes: number): Buffer | undefined;
 }
 
@@ -57,17 +57,20 @@ export interface OpenFile {
   write(pieces: readonly Buffer[], position: number): number;
   truncate(size: number): void;
   /**
-   * After an error, the system may have dropped anything since the last good flush, and it says so only once: the next flush
-   * would succeed without it (fsync(2), NOTES).
+   * Fsyncs the file. After an error, anything written since the last successful flush may be lost. The error is
+   * reported only once, so the next flush would succeed despite the loss (fsync(2), NOTES).
    */
   flush(): Task;
   flushNow(): void;
-  /** The same file with `O_DIRECT | O_DSYNC`, whatever has become of its name. */
+  /** Reopens this file with `O_DIRECT | O_DSYNC`, even if it was renamed or deleted. */
   openDirect(): DirectFile;
   close(): void;
 }
 
-/** Takes whole blocks from the start of aligned memory. What a write reports as written is on disk. */
+/**
+ * A file opened for direct I/O. Writes are whole blocks, from the start of an aligned buffer, and are durable when they
+ * return.
+ */
 export interface DirectFile {
   write(memory: Buffer, length: number, position: number): Task<number>;
   writeNow(memory: Buffer, length: number, position: number): number;

@@ -1,8 +1,9 @@
 /**
- * What a store does with the files that it finds (I10, I11).
+ * Recovers a store at startup (I10, I11). What happens depends on the legacy LMDB tree in which earlier versions kept
+ * their records. A migration replaces those records with markers, called *signposts*.
  *
  *      the tree has signposts        the log is in the segments, and must be whole
- *      the tree has records          they are of an earlier version, or were written back, and are brought over
+ *      the tree has records          left by or for an earlier version: they are migrated to the segments
  *      the tree is empty             a new store, unless the segments have records
  */
 import { StoreFailure } from '../common/store/ordered-store.ts';
@@ -40,12 +41,16 @@ export function startStore(parts: Parts, isSalvaging: boolean): string | undefin
 }
 
 /**
- * LMDB's last durable transaction, by the mark file; 0 if an earlier version has run since, and begun a later segment.
+ * LMDB's last durable transaction according to the file `flushed`. Returns 0 if that file is outdated, because an
+ * earlier version has since run and begun a newer segment.
  */
 const markedTransactionOf = ({ marks: { found } }: SegmentLog, { lastNumber }: LogFinding): number =>
   found?.log.number === lastNumber ? found.transaction : 0;
 
-/** The log, if it is complete. It is preferred to the records written back to LMDB, whose keys have no checksums. */
+/**
+ * The write-ahead log, if it is complete. It is preferred to the copy that was written to LMDB at shutdown, whose keys
+ * have no checksums.
+ */
 function wholeIn(finding: LogFinding): RecoveredStore | undefined {
   try {
     return finding.whole();

@@ -1,13 +1,16 @@
 /**
  * The interface of the store for a slave's tables.
  *
- * A slave has two stores. The first is for its log, where clients wait for every commit. The second is for its tables, which are
- * written in bulk from what the log already contains. It differs from an `OrderedStore` in two ways. Ranges are deleted in steps,
- * so a crash may leave a commit that deletes one half done. And reads may see a commit some time before it is durable.
+ * A slave has two stores. The first holds its log, and clients wait for each of its commits. The second holds its
+ * tables, which are written in bulk from data already in the log. The table store has weaker guarantees than an
+ * `OrderedStore`: a range deletion is not atomic across a crash, and reads may see a commit before it is durable.
  */
 import type { Change, OrderedStore, RangeLimit, StoredRecord } from '../common/store/ordered-store.ts';
 
-/** Changes that depend on what is stored, and that the store's own thread works out from a plan. It is a commit by itself. */
+/**
+ * A read-modify-write operation that the store's worker thread executes from a `plan`. A job must be the only change in
+ * its commit.
+ */
 export interface Job {
   readonly kind: 'job';
   readonly plan: unknown;
@@ -16,11 +19,11 @@ export interface Job {
   readonly keys: number;
   readonly bytes: number;
   /**
-   * Whether the job needs its own transaction, because it reads what the job before may write. In a shared one, all
-   * read first.
+   * Whether the job needs its own transaction, because it reads what the previous job may write. In a shared
+   * transaction, all jobs read before any of them writes.
    */
   readonly isAlone?: boolean;
-  /** True for each key that the job changes, and for few others. */
+  /** True for every key that the job changes. Occasional false positives are allowed. */
   mayChange(key: Buffer): boolean;
   /** Called with the `result` of the job's `Work`, before any change can be read. */
   onResult(result: unknown): void;
@@ -29,14 +32,16 @@ export interface Job {
 export type TableChange = Change | Job;
 
 export interface ReadableTree {
-  /** A value is valid until the next call. */
+  /** The returned buffer is valid only until the next call. */
   get(key: Buffer): Buffer | undefined;
   keys(from: Buffer, to: Buffer): Iterable<Buffer>;
-  /** Announces the keys that are read next. The function is called only if the store is cold. */
+  /**
+   * A prefetch hint with the keys to be read next. `keys` is called only if the store is not fully in the page cache.
+   */
   expect?(keys: () => readonly Buffer[]): void;
 }
 
-/** The buffers must not change afterwards. */
+/** Buffers passed to these methods must not be modified afterwards. */
 export interface WritableTree {
   put(key: Buffer, value: Buffer): void;
   remove(key: Buffer): void;
@@ -50,30 +55,33 @@ export interface Work {
   write(tree: WritableTree): void;
 }
 
-/** What the store's threads must know of their user. */
+/** The callbacks that the slave supplies to the store's worker threads. */
 export interface JobProgram {
   readonly workOf: (plan: unknown) => Work;
-  /** The memory of a plan. */
+  /** The buffers that a plan holds, to be released when its job is done. */
   readonly memoryOf: (plan: unknown) => readonly ArrayBuffer[];
   readonly isIntact: (record: StoredRecord) => boolean;
   readonly newAudit: () => Audit;
 }
 
-/** What a store held at one moment. Later commits do not show. */
+/** A point-in-time view of a store. Later commits are not visible in it. */
 export interface StoreSnapshot extends Pick<OrderedStore, 'get' | 'range'> {
-  /** To be called once, and nothing is read afterwards. Until then, the store cannot reuse the space of what is replaced. */
+  /** Call once, after the last read. Until then, the store cannot reuse the space of overwritten records. */
   close(): void;
 }
 
-/** A snapshot that costs only as much space as the records that change while they are needed. */
+/** A snapshot for long-running reads. It uses space only for records that change while the reader still needs them. */
 export interface LongSnapshot extends StoreSnapshot {
   /** Why the snapshot could not be kept. If this is set, it must not be read. */
   readonly failure: string | undefined;
-  /** Runs `read`. Returns undefined if its ranges take too long for one turn; each repetition then gets further. */
+  /**
+   * Runs `read`. Returns undefined if its range reads would block the event loop for too long. A retry then resumes
+   * where they stopped.
+   */
   attempt<Result>(read: () => Result): Result | undefined;
 }
 
-/** A record on its way from the disk to memory. */
+/** A record that is being loaded from disk. */
 export interface Prefetch {
   /** Poll this until it returns true, since each call starts the next read. */
   isDone(): boolean;
@@ -81,10 +89,7 @@ export interface Prefetch {
 
 /** The store of a slave's tables. */
 export interface TableStore extends OrderedStore {
-  /**
-   * True once the store drops commits because of damage, and writes none. A commit that is not done by then never will
-   * be.
-   */
+  /** True once damage has stopped all writing. Commits that are still pending then never complete. */
   readonly isDroppingCommits: boolean;
   /** Whether the store has a thread for jobs, or can start one. */
   readonly runsJobs: boolean;
@@ -92,20 +97,23 @@ export interface TableStore extends OrderedStore {
   readonly jobProgress: number | undefined;
   /** To be called before a job is committed. Returns whether jobs can run. */
   startJobs(): boolean;
-  /** Whether the tables are so large that a start may defer their check. */
+  /** Whether the tables are so large that the next start may check them in the background, instead of up front. */
   readonly isLarge: boolean;
-  /** Set if this start has left the check for later. */
+  /** Set if the tables were not checked at startup, but by a background thread. */
   readonly deferredCheck: DeferredCheck | undefined;
-  /** What the tables take on disk. */
+  /** The size of the tables on disk. */
   readonly bytes: number;
   commit(changes: readonly TableChange[], done: () => void): void;
-  /** Whether reads have lately waited for the disk. Only then is it worth while to `prefetch`. */
+  /** Whether recent reads have had to wait for the disk. Only then is `prefetch` worthwhile. */
   readonly isCold: boolean;
-  /** Begins to read what `get` needs. Undefined if that is in memory. It never throws for damage or a failure. */
+  /**
+   * Starts loading the pages that `get(key)` needs. Returns undefined if they are in memory. Never throws because of
+   * damage or a failed store.
+   */
   prefetch(key: Buffer): Prefetch | undefined;
   /**
-   * Like `prefetch`, for `range` and what follows it. Returns how many of the first records are in memory; undefined if
-   * all are.
+   * Like `prefetch`, for a range and the records after it. Returns how many leading records are already in memory, or
+   * undefined if all are.
    */
   prefetchRange(from: Buffer, to: Buffer, limit: RangeLimit): number | undefined;
   /** Like `prefetch`, for a reader that waits for a whole range. */
@@ -116,7 +124,8 @@ export interface TableStore extends OrderedStore {
   has(key: Buffer): boolean;
   snapshot(): StoreSnapshot;
   /**
-   * A key for which `isNeeded` has once been false may show later commits. If this returns undefined, use `snapshot`.
+   * Opens a snapshot that stops preserving a key once `isNeeded` returns false for it. If this returns undefined, use
+   * `snapshot` instead.
    */
   longSnapshot(isNeeded: (key: Buffer) => boolean): LongSnapshot | undefined;
   /**
@@ -124,18 +133,24 @@ export interface TableStore extends OrderedStore {
    * @throws BrokenStore if a page is damaged. `get` and `range` do so, too, when they notice damage.
    */
   checkedRange(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[];
-  /** Like `checkedRange`, but it passes over damaged pages. Fewer records than the limit mean the end, as in `range`. */
+  /**
+   * Like `checkedRange`, but skips damaged pages. As with `range`, a result below the limit means that the range is
+   * exhausted.
+   */
   salvageRange(from: Buffer, to: Buffer, limit: RangeLimit): SalvagedRange;
 }
 
-/** A thread's check of the tables as they were at the start. */
+/** The background check of the tables as they were at startup. */
 export interface DeferredCheck {
-  /** The result of the program's `Audit`, once. There is none if the check was given up, or has met a damaged page. */
+  /**
+   * Returns the `Audit`'s result the first time it is available, and otherwise undefined. There is no result if the
+   * check was abandoned, or found a damaged page.
+   */
   takeAudit(): unknown;
 }
 
 export interface Audit {
-  /** Gets each record once. Returns whether it is intact. */
+  /** Called once for each record. Returns whether the record is intact. */
   take(record: StoredRecord): boolean;
   /** The result must be plain data, since it is sent to another thread. */
   readonly result: unknown;
@@ -144,6 +159,6 @@ export interface Audit {
 export interface SalvagedRange {
   /** The caller must check each record against its checksum. */
   readonly records: readonly StoredRecord[];
-  /** False if damage was passed over. */
+  /** False if damaged pages were skipped. */
   readonly isComplete: boolean;
 }

@@ -1,8 +1,9 @@
 /**
  * Tasks: work that waits for a disk, a thread or a timer. A task is a generator, and `yield*` stands where `await` would.
  *
- * A promise goes on in a queue that only the runtime can run. A task goes on within the callback that it has waited for, so the
- * simulation can run it one event at a time. Unlike an async function, a task does nothing until it is run or delegated to.
+ * A promise continues in the microtask queue, which only the runtime controls. A task continues synchronously inside
+ * the callback that it waited for, so the simulation can run it one event at a time. Unlike an async function, a task
+ * does nothing until it is run or delegated to.
  */
 
 /** Begins an operation, and calls `resolve` or `reject` when it has ended. Only the first call counts. */
@@ -18,7 +19,10 @@ function rethrow(error: unknown): never {
   throw error;
 }
 
-/** Runs the task up to its first wait. Without `onError`, its error is thrown out of the callback in which it happens. */
+/**
+ * Starts the task, and returns at its first wait. Without `onError`, an error propagates out of whichever callback
+ * resumed the task.
+ */
 export function runTask<Result>(
   task: Task<Result>,
   onError: (error: unknown) => void = rethrow,

@@ -1,4 +1,4 @@
-/** Writes to a file until all of it is written. */
+/** Writes buffers to a file completely, continuing after short writes. */
 import { invariant } from '../common/invariant.ts';
 import { SLICE_BYTES, slicesOf } from '../common/util/slices.ts';
 import type { OpenFile } from './platform.ts';

@@ -1,7 +1,7 @@
 /**
- * The file that makes the next start check all tables before it opens them (I16). It is there while LMDB writes to unchecked
- * tables, and after damage was found. So a page on which LMDB crashes does that only once, and a damaged slave does not
- * pass for sound after a restart.
+ * A marker file that makes the next start check all tables before opening them (I16). It exists while LMDB writes to
+ * unchecked tables, and after damage was found. So a bad page cannot cause a crash loop in LMDB, and a restart does not
+ * make a damaged slave look healthy.
  */
 import { codeOf } from '../../common/util/thrown.ts';
 import type { Files } from '../platform.ts';
@@ -54,8 +54,8 @@ export class CheckMark {
   }
 
   /**
-   * Stops marking writes. A shutdown may be killed in a long checkpoint, which must not cost the next start a full
-   * check.
+   * Stops setting the mark for writes. A process may be killed during the long checkpoint at shutdown, and that should
+   * not force a full check at the next start.
    */
   beginClose(): void {
     this.#isClosing = true;

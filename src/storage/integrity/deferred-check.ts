@@ -1,10 +1,11 @@
 /**
- * The check that a start leaves out for large tables. A thread does it while the store is in use (I16).
+ * The integrity check of tables that are too large to check at startup. A thread checks a snapshot, and builds the
+ * in-memory key index, while the store is in use (I16).
  *
  *     the version at the start is held ─► its pages, records and keys are read ─► the index catches up ─► over
  *                 └── too much was written meanwhile ──────────────────────────── without an index ────► over
  *
- * Invariant: the index that it hands over has every transaction that has ended, and none is under way then.
+ * Invariant: the key index is handed over between transactions, and reflects all finished transactions.
  */
 import { Deque } from '../../common/util/deque.ts';
 import type { CheckedFile, RunningCheck, StartCheck } from '../lmdb/lmdb.ts';
@@ -15,12 +16,15 @@ import { inSlices, type Pacing } from './in-slices.ts';
 import { KeyIndex } from './key-index.ts';
 import type { CheckAnswer } from './table-check.ts';
 
-/** LMDB reuses no page while the version is held. The file may grow by this much, or by a tenth if that is more. */
+/**
+ * LMDB reuses no pages while the snapshot is held. The check is abandoned if the file grows by more than this, or by a
+ * tenth if that is more.
+ */
 const GROWTH_BYTES_MAX = 2 * 2 ** 30;
 
 /**
- * The least growth that is allowed. Free pages are deducted from the allowance, or each restart would add as much
- * again. But a large value may fit into none of them.
+ * The minimum growth allowance. The file's free pages are deducted from the allowance, so that the file does not grow
+ * again with every restart. A minimum remains because a large value may not fit into any run of free pages.
  */
 const GROWTH_BYTES_MIN = 128 << 20;
 
@@ -28,7 +32,7 @@ const WRITING_PAUSE_MS = 2;
 
 export interface CheckOptions extends Pacing {
   readonly start: StartCheck;
-  /** The random factors of the index. */
+  /** The random seed of the key index's hash function. */
   readonly random: Buffer;
   /** Called when the check is over. `trouble` says why it was given up, if it was. */
   readonly onOver: (trouble: string | undefined) => void;
@@ -40,7 +44,10 @@ export interface Checked {
   readonly view: { close(): void };
   isWriting(): boolean;
   damaged(why: string): void;
-  /** From now on LMDB may read the tables. */
+  /**
+   * Called when the check is over, so that reads may use LMDB's memory map. `index` is undefined if no key index was
+   * built.
+   */
   checked(index: KeyIndex | undefined): void;
 }
 
@@ -72,7 +79,7 @@ export class BackgroundCheck implements DeferredCheck {
     return audit;
   }
 
-  /** A transaction has ended. */
+  /** Queues the keys written by a finished transaction, to be added to the index later. */
   noteWritten(heads: () => Uint8Array): void {
     if (this.isOver) return;
     // Copy the keys, since they may lie in a larger buffer.
@@ -84,7 +91,7 @@ export class BackgroundCheck implements DeferredCheck {
       this.#giveUp('too much was written meanwhile');
   }
 
-  /** Ends when the thread uses the file no more. */
+  /** Stops the check, and waits until the thread no longer uses the file. */
   *stop(): Task {
     this.#end();
     yield* this.#thread.stop();

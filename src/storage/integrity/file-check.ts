@@ -1,6 +1,6 @@
 /**
- * Checks whole trees of LMDB's file: every page, the counts, and that no page is used twice, or both used and free (I12).
- * LMDB would overwrite a page that it takes for free.
+ * Checks whole trees of LMDB's file: every page, the counts, and that no page is used twice, or both used and free
+ * (I12). LMDB would overwrite a used page that is also on the free list.
  *
  * A tree is read level by level, in the order of the file, so that neighbouring pages come in one read.
  */
@@ -15,10 +15,13 @@ const BATCH_PAGES = 32_768;
 
 const READ_BYTES_MAX = 1_048_576;
 
-/** Reading up to this many needless pages is quicker than another read. */
+/** The largest gap within one read. Reading this many unneeded pages is faster than a separate read. */
 const GAP_PAGES_MAX = 8;
 
-/** Pages that a transaction takes and gives back are never written, so a sound file may end before its last page. */
+/**
+ * How many pages the file may be shorter than its meta page says. Pages that a transaction allocates and frees again
+ * are never written.
+ */
 const UNWRITTEN_PAGES_MAX = 1 << 20;
 
 /** The most free-list entries for each page of the file. The list has empty entries, and may name a page twice. */
@@ -38,11 +41,11 @@ interface Walk {
   readonly seen: { -readonly [Name in Exclude<keyof Tree, 'root' | 'depth'>]: number };
 }
 
-/** Each method throws `BrokenStore`. */
+/** Each method throws `BrokenStore` if it finds damage. */
 export class FileCheck {
   readonly #version: Version;
   readonly #filePages: number;
-  /** A bit for each page. */
+  /** A bitmap of the pages found in use so far. */
   readonly #used: Uint8Array;
 
   constructor(version: Version, fileBytes: number) {
@@ -54,7 +57,7 @@ export class FileCheck {
     this.#used = new Uint8Array(Math.floor(lastPage / 8) + 1);
   }
 
-  /** Checks the main tree, and returns those that it names. */
+  /** Checks LMDB's main tree, and returns the named trees (sub-databases) listed in it. */
   namedTrees(): ReadonlyMap<string, Tree> {
     const trees = new Map<string, Tree>();
     this.#walk(this.#version.meta.main, 'trees', (page, index) => {
@@ -158,7 +161,7 @@ export class FileCheck {
       for (const ref of run) {
         noteProgress();
         const own = bytes.subarray((ref.number - first) * pageSize, (ref.number - first + 1) * pageSize);
-        // The keys of a branch are needed for long, and would keep the whole read in memory.
+        // Copy branch pages: their keys are kept for a long time, and would otherwise pin the whole read buffer.
         yield new Page(ref.height > 1 ? Buffer.from(own) : own, ref, kind).checked(meta);
       }
     }
@@ -195,7 +198,10 @@ function* runsOf(refs: readonly PageRef[], pagesMax: number): IterableIterator<r
   yield run;
 }
 
-/** `u64 length │ entries`. An entry is a page, 0 for nothing, or minus the length of a run before its first page. */
+/**
+ * Parses a free-list record: `u64 length │ entries`. An entry is a page number, 0 if unused, or a negated run length
+ * followed by the run's first page.
+ */
 function* freeRunsIn(list: Buffer): IterableIterator<Overflow> {
   const entryAt = (index: number): number => {
     if (8 * index + 8 > list.length) throw damage('a record of its free list is too short');

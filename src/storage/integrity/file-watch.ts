@@ -1,9 +1,9 @@
 /**
- * Looks now and then whether the next start would find a store's files whole (I14).
+ * Periodically checks that a store's files are intact, so that a restart would succeed (I14).
  *
- * Each new segment repeats all small records (`wal/records.ts`), so a damaged segment is mended by beginning another.
- * If it holds log records, the store's user is asked to delete them. It counts as damage only if they are still there
- * at the next check.
+ * Each new WAL segment starts with a copy of all records except log records (`wal/records.ts`), so starting a new
+ * segment repairs a damaged one. If the damaged segment holds log records, the store's owner is asked to delete them.
+ * Damage is reported only if they still exist at the next check.
  */
 import type { EventLoop } from '../platform.ts';
 import { runTask, type Task } from '../task.ts';

@@ -1,4 +1,4 @@
-/** Goes through many keys without holding up the event loop. */
+/** Iterates over many keys in slices, yielding to the event loop in between. */
 import type { StorageLimits } from '../limits.ts';
 import { nextTurn, type Platform } from '../platform.ts';
 import type { Task } from '../task.ts';

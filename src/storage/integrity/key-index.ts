@@ -1,8 +1,8 @@
 /**
- * An index in memory of the tables' keys: for each a hash of 96 bits, and the *head* of its value: the first four
- * bytes, which are a record's checksum. Reads from LMDB are checked against the index, so a damaged page can neither
- * hide a key nor bring one back (I13). The scrub would find that too late: meanwhile a write spreads the miss to sound
- * replicas.
+ * An in-memory index of the tables' keys. For each key it stores a 96-bit hash, and the *head* of the value: its first
+ * four bytes, which are the record's checksum. Reads from LMDB are checked against the index, so a damaged page can
+ * neither hide a key nor resurrect one (I13). The background scrub would be too late: a write based on the wrong read
+ * could already have spread to healthy replicas.
  *
  *      slot   │ hash │ hash │ hash, never 0 │ head of the value │        open addressing, with linear probing
  *
@@ -18,7 +18,7 @@ const SHARD_BITS = 8;
 const SLOTS_MIN = 16;
 const LOAD_MAX = 0.75;
 
-/** How much randomness an index needs. */
+/** The number of random bytes needed to seed the hash function. */
 export const FACTOR_BYTES = 4 * LANES * STORE_KEY_BYTES_MAX;
 
 interface Shard {
@@ -187,7 +187,7 @@ function copySlot(source: Int32Array, from: number, target: Int32Array, to: numb
   for (let word = 0; word < WORDS; word += 1) target[to + word] = source[from + word] ?? 0;
 }
 
-/** The last step of MurmurHash3. Keys that count up would otherwise crowd together. */
+/** The finalizer of MurmurHash3. Without it, sequential keys would cluster. */
 function mixed(hash: number): number {
   const once = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35);

@@ -1,10 +1,13 @@
-/** The work of the deferred check's thread: it audits every record, and builds the key index (I16). */
+/**
+ * The background check of large tables, as run in its thread: audits every record, and builds the in-memory key index
+ * (I16).
+ */
 import type { StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import type { Audit } from '../table-store.ts';
 import { headOf, KeyIndex, type Shards } from './key-index.ts';
 
-/** What two threads need to make the same index. */
+/** The parameters that two threads must share to build compatible key indexes. */
 export interface IndexRecipe {
   readonly random: Uint8Array;
   readonly indexBytesMax: number;
@@ -26,7 +29,8 @@ export function checkTables(
   try {
     forEachRecord((record) => {
       index.set(record.key, headOf(record.value));
-      // An index with a damaged key would attest the absence of the right one.
+      // Drop the index: if the record's key is damaged, the index would wrongly confirm that the original key does not
+      // exist.
       if (!audit.take(record)) index.drop();
     });
   } catch (error) {

@@ -1,11 +1,12 @@
 /**
- * Reads of the tables, none of which takes damage for absence (I13).
+ * Reads the tables so that damage is never mistaken for a missing key (I13). A read uses either LMDB's memory map, or
+ * our own validating reader of the file, depending on the state of the tables:
  *
- *      sound, with an index     LMDB's map, held against the index (`key-index.ts`)
- *      too large for an index   LMDB's map; a miss is repeated in the file, and the records beside it are checked
+ *      sound, with an index     LMDB's map, verified against the key index (`key-index.ts`)
+ *      too large for an index   LMDB's map; a miss is retried in the file, and the neighbouring records are checked
  *      damaged, or unchecked    only the file, since LMDB may crash
  *
- * A record that is found is checked by the caller.
+ * The caller verifies the checksum of a record that is found.
  */
 import { Bug } from '../../common/invariant.ts';
 import type { Change, RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
@@ -18,7 +19,10 @@ import { nameOf } from '../wal/records.ts';
 import type { KeyHeadReader } from './key-heads.ts';
 import { HEAD_BYTES, headOf, type KeyIndex } from './key-index.ts';
 
-/** `MDB_PAGE_NOTFOUND` and `MDB_CORRUPTED`. A page that is twice in the free list has no code of its own. */
+/**
+ * `MDB_PAGE_NOTFOUND` and `MDB_CORRUPTED`. A duplicate page in the free list has no error code, and is recognised by
+ * its message.
+ */
 const DAMAGE_CODES: readonly unknown[] = [-30_797, -30_796];
 
 /** How many bytes of a key an error message shows. */
@@ -51,7 +55,7 @@ export class TableReads {
     this.#sources = sources;
   }
 
-  /** The deferred check has found all pages sound, or was given up. */
+  /** Lets reads use LMDB's map. Called when the background check has found all pages intact, or was abandoned. */
   trust(index = this.#sources.index): void {
     this.isSuspect = false;
     this.#sources = { ...this.#sources, index };
@@ -76,8 +80,8 @@ export class TableReads {
   }
 
   /**
-   * Reads a key in a snapshot of the map. Its old pages were checked when they were changed, and it shares the others
-   * with the file.
+   * Reads a key in an LMDB snapshot. If the tables are suspect, validating the key's current pages is enough: the
+   * snapshot either shares those pages, or has older ones that were validated when they were replaced.
    */
   getIn(view: Pick<MappedTree, 'get'>, key: Buffer): Buffer | undefined {
     if (this.isSuspect) this.#reader.lookup(key, 0);
@@ -95,7 +99,7 @@ export class TableReads {
     return mappedRange(view, { from, to }, limit, this.#reader);
   }
 
-  /** Reads a key in a snapshot of the file. */
+  /** Reads a key in an older version of the file, without LMDB's map. */
   getOfVersion(reader: CheckedTree, key: Buffer): Buffer | undefined {
     return this.#unmapped(reader, key) ?? this.#missOfSnapshot(key);
   }
@@ -117,8 +121,8 @@ export class TableReads {
   }
 
   /**
-   * Checks the records around a bound. A key that damage has moved out of a range, but not out of order, lies right
-   * beside it.
+   * Checks the records next to a range bound. If damage has changed a key so that it falls outside the range but still
+   * sorts correctly, it is one of these.
    */
   #checkBound(bound: Buffer): void {
     const { index } = this.#sources;
@@ -137,7 +141,9 @@ export class TableReads {
     return { records, isComplete };
   }
 
-  /** A transaction begins. */
+  /**
+   * Registers the changes of a transaction that is starting. Until `settle`, their keys may disagree with the index.
+   */
   expect(changes: readonly Change[], jobs: readonly Job[] = []): void {
     this.#jobs = jobs;
     this.#changes = changes;
@@ -178,7 +184,10 @@ export class TableReads {
     return index.isDropped ? checkedMiss(reader, key, isIntact) : reader.lookup(key).value;
   }
 
-  /** Checks a miss in a snapshot. The index is newer, so if it has the key, the present version must have it, too. */
+  /**
+   * Verifies a miss in a snapshot. The index describes only the current version, so if it has the key, the key is read
+   * there to expose any damage.
+   */
   #missOfSnapshot(key: Buffer): Buffer | undefined {
     const { index } = this.#sources;
     if (index.isDropped || !index.agrees(key, undefined)) this.get(key);
@@ -206,7 +215,10 @@ export function mappedGet(
   }
 }
 
-/** A read without an index. In a page that is in order, a damaged key stands beside the place of the right one. */
+/**
+ * Reads a key without the key index. A miss is verified by checksumming the neighbouring records: in a correctly sorted
+ * page, a damaged version of the key would be one of them.
+ */
 export function checkedMiss(
   reader: CheckedTree,
   key: Buffer,

@@ -19,13 +19,16 @@ export interface DiskStoreOptions extends EngineOptions, Limits {
   readonly dir: string;
   /** The largest size of the tree, which also limits `freeBytes`. By default, only the disk limits it. */
   readonly mapSizeMax?: number | undefined;
-  /** The program of the threads for jobs and for the deferred check (`job-worker.ts`). Without it there are neither. */
+  /**
+   * The worker script for the checkpoint thread and the background check (`job-worker.ts`). If omitted, neither thread
+   * is used.
+   */
   readonly jobProgram?: URL;
 }
 
 /**
- * Opens the store in this directory, or creates it. Throws `StoreFailure` if the directory cannot be used, is damaged, or
- * is not one of Piazza. The message is for users, and `reason` for programs.
+ * Opens the store in this directory, or creates it. Throws `StoreFailure` if the directory is unusable, is damaged, or
+ * does not belong to Piazza. The error's message is for users, and its `reason` for programs.
  */
 export function openDiskStore(options: DiskStoreOptions): DiskStore {
   try {
@@ -108,7 +111,7 @@ export class DiskStore implements DurableStore {
     return Math.min(freeBytes, this.growthBytes) + this.reusableBytes;
   }
 
-  /** How much larger the file may become, whatever the disk has. */
+  /** How much the file may grow before it reaches `mapSizeMax`, regardless of free disk space. */
   get growthBytes(): number {
     const { mapSizeMax } = this.#options;
     return mapSizeMax === undefined ? Infinity : Math.max(0, mapSizeMax - this.#treeBytes);

@@ -1,4 +1,4 @@
-/** Going back to a version before format 3 (`earlier-layout.ts`). */
+/** Downgrades a data directory for versions of Piazza that predate format 3 (`earlier-layout.ts`). */
 import { FullDisk } from '../full-disk.ts';
 import { storageLimits } from '../limits.ts';
 import { EarlierLayout } from '../lmdb/io/earlier-layout.ts';

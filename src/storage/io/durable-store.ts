@@ -5,20 +5,22 @@ import type { OrderedStore } from '../../common/store/ordered-store.ts';
 import type { TableStore } from '../table-store.ts';
 
 export interface DurableStore extends OrderedStore {
-  /** The second store, for a slave's tables. Other programs leave it empty. */
+  /** A separate store for a slave's tables. It stays empty in other programs. */
   readonly tables: TableStore;
   /**
-   * The unused space inside the store's files, which the tables take before they grow. Absent for a store without
-   * files.
+   * The unused space inside the store's files, which is reused before the files grow. Absent for a store without files.
    */
   readonly reusableBytes?: number;
-  /** How much larger the store's files may become, whatever the disk has. Absent for a store without files. */
+  /**
+   * How much the files may grow before they reach their configured limit, regardless of free disk space. Absent for a
+   * store without files.
+   */
   readonly growthBytes?: number;
   /** The size of the tables in the store's files. Undefined if it has no files, or cannot read them any more. */
   readonly tablesBytes?: number | undefined;
   /**
-   * What is wrong with the tables' file, if damage was found in it. Intact records can still be read then, but commits to the
-   * tables are dropped: their `done` is never called. The log goes on.
+   * Describes the damage found in the tables' file, if any. Intact records can still be read, but commits to the tables
+   * are dropped: their `done` is never called. Commits to the write-ahead log still work.
    */
   readonly tablesDamage?: string | undefined;
   /** Call this on finding a damaged record. The next start then checks all records before it serves (I16). */

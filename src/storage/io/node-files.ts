@@ -1,4 +1,4 @@
-/** The files of a directory on a real disk. Each method is one or two system calls, and decides nothing. */
+/** Implements `Files` on a real disk. Each method is a thin wrapper around one or two system calls. */
 import {
   closeSync,
   constants,
@@ -76,7 +76,7 @@ function alignedMemory(length: number, blockBytes: number): Buffer | undefined {
   return bytes.subarray(blockBytes - Number(koffi.address(bytes) % BigInt(blockBytes)));
 }
 
-/** Creates a directory and its missing parents, so that a power failure cannot take them away with all that is in them. */
+/** Creates a directory and its missing parents, and fsyncs the parent of each, so that they survive a power failure. */
 export function makeDirectory(dir: string, mode = 0o777): void {
   const first = mkdirSync(dir, { recursive: true, mode });
   if (first === undefined) return;

@@ -1,4 +1,4 @@
-/** The platform of the storage engine in a server. */
+/** The storage engine's `Platform` on Node: the real event loop, files and randomness. */
 import { randomBytes } from 'node:crypto';
 
 import { socketReads } from '../../common/io/sockets/socket.ts';

@@ -1,5 +1,6 @@
 /**
- * The work of the store's thread: all jobs of a group read, and then all write, in one transaction.
+ * Runs a group of jobs (such as checkpoints) in the store's worker thread. First all jobs do their reads; then all
+ * write, in one transaction.
  *
  * This file does not know what the jobs do, nor how they get to the thread (`io/job-thread.ts`).
  */
@@ -18,7 +19,7 @@ export interface ThreadLmdb extends Transactor {
   readonly nesting: Nesting;
   /** Whether `malloc` may fail. */
   mayRefuseMemory(): boolean;
-  /** A value is valid until the next call. */
+  /** The returned buffer is valid only until the next call. */
   get(key: Buffer): Buffer | undefined;
   /** Ends the read transaction, which would keep pages from being used again, and would not show later commits. */
   endRead(): void;

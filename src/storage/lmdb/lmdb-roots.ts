@@ -1,15 +1,16 @@
 /**
- * Makes the root pages of an LMDB environment durable, after the transaction that has written one.
+ * Makes LMDB's two meta pages (the *roots*) durable after each transaction.
  *
  *      data.mdb   │ root of even transactions │ root of odd ones │ …
  *
- * LMDB can do this itself, through a descriptor of its own. But Linux tells each descriptor of a file once that something
- * could not be flushed (fsync(2), NOTES; `errseq_t`). So a full disk that LMDB has heard of with the pages, and has coped
- * with, would come up again with the next root. Then LMDB refuses everything until the process ends.
+ * LMDB can sync them itself, but uses a second file descriptor for that. Linux reports a writeback error once to every
+ * descriptor of a file (fsync(2), NOTES; `errseq_t`). So a full-disk error that LMDB has already handled for the data
+ * pages would be reported again for the next root. LMDB would then panic, and reject all operations until the process
+ * exits.
  *
- * A flush that has failed may have dropped what it was to write, and the next one says nothing of it. So a root is written
- * again before each flush. No transaction may begin before: with two roots lost, it would overwrite what the last durable
- * one refers to.
+ * A failed flush may discard the dirty pages, and the next flush then succeeds without them. So the roots are rewritten
+ * before each flush. No transaction may begin until the flush succeeds: it could overwrite pages that the last durable
+ * root still refers to.
  */
 import { invariant } from '../../common/invariant.ts';
 import type { FullDisk } from '../full-disk.ts';
@@ -18,7 +19,7 @@ import type { Task } from '../task.ts';
 import { writeAll } from '../whole-writes.ts';
 import { PAGE_SIZE_AT } from './meta.ts';
 
-/** What LMDB writes of a root page is in its first sector, so a power failure cannot leave half of it. */
+/** LMDB writes only within the first sector of a root page, so a power failure cannot tear the write. */
 const ROOT_BYTES = 512;
 
 interface Root {
@@ -30,13 +31,13 @@ export class LmdbRoots {
   readonly #file: OpenFile;
   readonly #pageSize: number;
 
-  /** Call it when LMDB has opened or made the file. */
+  /** LMDB must already have opened or created the file. */
   constructor(file: OpenFile) {
     this.#file = file;
     this.#pageSize = this.#rootAt(0).bytes.readUInt32LE(PAGE_SIZE_AT);
   }
 
-  /** Ends when both roots are on disk, which may be when a full disk has space again. */
+  /** Returns when both roots are on disk. On a full disk, waits for space. */
   *settle(disk: FullDisk): Task {
     // Read the roots only once: a failed flush may drop them from the page cache, too.
     const roots = this.#read();

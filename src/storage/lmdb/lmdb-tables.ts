@@ -3,16 +3,17 @@
  *
  *      commit ─► waiting ─► one transaction for all that have arrived in the meantime ─► on disk ─► done
  *
- * A commit's data remains in the log until the commit is done here, so no client waits for it, and the tree needs no
- * journal. A commit is on disk when it is done, whatever the durability of the log. After a power failure, tables must
- * not be ahead of their log, so the log is synced first.
+ * A commit's data remains in the write-ahead log until the commit is done here, so no client waits for it, and the tree
+ * needs no journal. A finished commit is on disk, regardless of the log's durability setting. After a power failure,
+ * tables must not be ahead of the log, so the log is synced first.
  *
- * Jobs are worked out and written by another thread (`jobs.ts`), so the main thread touches none of their pages.
+ * A *job* is a commit whose changes a worker thread computes and writes (`jobs.ts`), so that the main thread touches
+ * none of its pages.
  *
  * Large ranges are deleted in steps, so that they do not block the event loop. A commit that deletes a range is
  * therefore written separately, and a crash may leave it half done.
  *
- * Once damage has been found, commits are dropped: LMDB may crash on it, or overwrite what could be saved (I13).
+ * Once damage has been found, commits are dropped: LMDB might crash on the damage, or overwrite salvageable data (I13).
  */
 import { Bug, invariant } from '../../common/invariant.ts';
 import {
@@ -60,9 +61,12 @@ interface Range {
   readonly limit: RangeLimit;
 }
 
-/** The store that this one is part of. If one fails, both do. */
+/** The storage engine that contains these tables. A failure of either fails both. */
 export interface ParentStore {
-  /** Runs a read. If the store has failed, or this read fails, it throws the `StoreFailure`. A `BrokenStore` passes. */
+  /**
+   * Runs a read. Throws `StoreFailure` if the store has failed, or this read fails. A `BrokenStore` is rethrown without
+   * failing the store.
+   */
   reading<Result>(read: () => Result): Result;
   failed(error: unknown): void;
   hasFailed(): boolean;
@@ -70,11 +74,11 @@ export interface ParentStore {
   isClosed(): boolean;
   /** Called once, when damage is first found. */
   damaged(why: string): void;
-  /** A transaction is on disk. */
+  /** Called when a transaction is on disk. */
   written(): void;
-  /** Ends when everything that the log's store has reported as done is on disk, even with the durability 'os'. */
+  /** Waits until all finished commits of the write-ahead log are on disk, even with the durability 'os'. */
   logOnDisk(): Task;
-  /** Something has been written, so commits that wait for room can try again. */
+  /** Called after the tables were written, so that log commits held back by backpressure can resume. */
   settled(): void;
 }
 
@@ -145,13 +149,14 @@ export class LmdbTables implements TableStore {
   }
 
   /**
-   * True from half of `checkedBytesMax` on, so that what a start needs is written before the tables cross that bound.
+   * Whether the next start may defer the check of these tables. True from half of `checkedBytesMax`, so that the
+   * metadata needed for such a start is written before the tables reach that size.
    */
   get isLarge(): boolean {
     return this.bytes > this.#parts.limits.checkedBytesMax / 2;
   }
 
-  /** To be called before the first read or commit. Does nothing if the start has read the tables. */
+  /** Starts the background check, unless the tables were checked at startup. Call before the first read or commit. */
   beginDeferredCheck(random: Buffer, onOver: CheckOptions['onOver']): void {
     const { platform, limits, lmdb } = this.#parts;
     if (lmdb.startCheck === undefined) return;
@@ -314,7 +319,7 @@ export class LmdbTables implements TableStore {
     if (!this.#isWriting) this.#check(() => this.#file.checkRest());
   }
 
-  /** No transaction may be under way. */
+  /** Checks that the free list has not changed since the last transaction. Must not be called during a transaction. */
   guardFreeList(): void {
     this.#check(() => this.#file.guardFreeList());
   }
@@ -371,7 +376,7 @@ export class LmdbTables implements TableStore {
     this.#parent.settled();
   }
 
-  /** Returns false if damage is in the way. */
+  /** Writes a group of commits. Returns false if that failed because of damage. */
   *#writeGroup(group: readonly Waiting[]): Task<boolean> {
     const [first] = group;
     try {
@@ -467,7 +472,10 @@ export class LmdbTables implements TableStore {
     if (changes.length > 0) yield* this.#write(changes);
   }
 
-  /** The keys come from the file: LMDB would not find one that is out of order, and this would never end. */
+  /**
+   * Deletes a range in steps. The keys are listed by our validating reader: LMDB would list an out-of-order key but
+   * fail to delete it, so the loop would never end.
+   */
   *#clear(from: Buffer, to: Buffer): Task {
     const { transactionChanges } = this.#parts.limits;
     for (const keys of keysInSteps(() => firstOf(this.#file.tables.keys(from, to), transactionChanges)))

@@ -1,6 +1,6 @@
 /**
- * What the storage engine needs of LMDB, of its file, and of the threads that use them. Servers have the real ones (`io/`), and the
- * simulation has stand-ins.
+ * The storage engine's interfaces to LMDB, its file, and its worker threads. `io/` has the real implementations, and
+ * the simulation has fakes.
  */
 import type { Change, StoreFailure } from '../../common/store/ordered-store.ts';
 import type { CheckAnswer, IndexRecipe } from '../integrity/table-check.ts';
@@ -18,43 +18,43 @@ export interface Lmdb {
   readonly file: CheckedFile;
   readonly paging: Paging;
   readonly earlier: EarlierRecords;
-  /** What was wrong with the tables or the free list at the start. Then no transaction may run. */
+  /** The damage found in the tables or the free list at startup, if any. If set, no write transaction may run. */
   readonly damage: string | undefined;
-  /** The thread for jobs. Undefined if the program has none. */
+  /** The worker thread that writes checkpoints (`jobs.ts`). Undefined if this process uses none. */
   readonly thread: JobRunner | undefined;
-  /** Starts a thread that checks the present version of the tables. Set only if the start has not read them. */
+  /** Starts a thread that checks the current version of the tables. Set only if they were not checked at startup. */
   readonly startCheck: StartCheck | undefined;
   /** An empty file for the before-images of a long snapshot. */
   openImages(): Images;
-  /** Why LMDB refuses everything, if it does. */
+  /** The error that put LMDB into its fatal state (`MDB_PANIC`), if any. */
   panic(): Task<StoreFailure | undefined>;
   close(): Task;
 }
 
 /** How the tables are checked while LMDB is opened. */
 export interface OpeningCheck {
-  /** The index gets all keys of the tables, or is dropped. */
+  /** Filled with all keys of the tables. Dropped if the check is deferred or finds damage. */
   readonly index?: KeyIndex;
-  /** Larger tables are not read. */
+  /** The check of tables larger than this is deferred. */
   readonly checkedBytesMax?: number;
 }
 
-/** The tables as LMDB itself reads and writes them. LMDB believes every byte, and may crash on damage. */
+/** The tables as LMDB itself reads and writes them. LMDB validates nothing, and may crash on damage. */
 export interface MappedTree {
   get(key: Buffer): Buffer | undefined;
   entries(from: Buffer, to: Buffer): IterableIterator<readonly [name: string, value: Buffer]>;
   /** Keeps the present version from being overwritten until the view is closed. */
   view(): LmdbView;
   /**
-   * Writes changes, none of which deletes a range, in one transaction. Ends when that is on disk, which may be when a
-   * full disk has space again. Reads may see the changes a moment before.
+   * Writes changes in one transaction; range deletions are not allowed. Returns when the transaction is on disk,
+   * waiting for space if the disk is full. Reads may see the changes slightly earlier.
    */
   write(changes: readonly Change[]): Task;
   /** Like `write`, for a transaction that another thread runs. `transact` is repeated if the disk was full. */
   writeElsewhere<Result>(transact: () => Task<Result>): Task<Result>;
 }
 
-/** What a tree held at one moment. */
+/** A snapshot of a tree. */
 export interface LmdbView extends Pick<MappedTree, 'get' | 'entries'> {
   close(): void;
 }
@@ -97,7 +97,10 @@ export interface JobAnswer {
   /** The keys that were read or written (`key-heads.ts`). A read lists none if there is no index. */
   readonly heads: Uint8Array;
   readonly results?: readonly unknown[];
-  /** Memory that the thread needs no more. The main thread frees it sooner. */
+  /**
+   * Buffers that the worker no longer needs. They are transferred to the main thread, which garbage-collects them
+   * sooner.
+   */
   readonly garbage?: readonly ArrayBuffer[];
 }
 
@@ -105,9 +108,12 @@ export interface JobAnswer {
 export interface JobRunner {
   /** Whether an upgrade has replaced the thread's program. If so, the thread is never started. */
   readonly isOutdated: boolean;
-  /** The thread's progress counter. Undefined while a transaction is repeated for a full disk, which is no progress. */
+  /**
+   * The thread's progress counter. Undefined while a transaction is retried on a full disk, since retries are not
+   * progress.
+   */
   readonly progress: number | undefined;
-  /** Returns whether the thread runs. */
+  /** Starts the thread if needed, and returns whether it is running. */
   start(): boolean;
   read(jobs: readonly Job[], trust: Trust): Task<JobAnswer>;
   /** A write that fails can be repeated. */
@@ -118,6 +124,6 @@ export interface JobRunner {
 export type StartCheck = (recipe: IndexRecipe, onAnswer: (answer: CheckAnswer) => void) => RunningCheck;
 
 export interface RunningCheck {
-  /** Ends when the thread uses the file no more. */
+  /** Stops the check, and waits until the thread no longer uses the file. */
   stop(): Task;
 }

@@ -1,13 +1,14 @@
 /**
- * The two meta pages at the start of LMDB's file. The one with the later transaction counts. The layouts in this folder
- * are those of `mdb.c` in the pinned package `lmdb`, on little-endian machines with 64 bits.
+ * Parses the two meta pages at the start of LMDB's file. The page with the higher transaction number is the current
+ * one. The layouts in this folder follow `mdb.c` in our version of the `lmdb` package, on 64-bit little-endian
+ * machines.
  *
  *      meta page   │ page header │ magic @24 │ version @28 │ free list @48 │ main tree @96 │ last page @144 │ transaction @152
  *      a tree      │ u32 page size │ u16 flags │ u16 depth │ branch pages │ leaf pages │ overflow pages │ records │ root
  */
 import { BrokenStore } from '../../common/store/sealed.ts';
 
-/** The bytes of the file. Throws `BrokenStore` if they are not all there. */
+/** Reads a byte range of the file. Throws `BrokenStore` if the file is too short. */
 export type ReadAt = (position: number, length: number) => Buffer;
 
 export interface Tree {
@@ -52,8 +53,8 @@ const PAGE_SIZES = [512, 1_024, 2_048, 4_096, 8_192, 16_384, 32_768, 65_536];
 const DEPTH_MAX = 32;
 
 /**
- * The free list's flags are also those of the file. The masked ones say how keys compare, and whether pages are
- * encrypted.
+ * LMDB stores the environment's flags in the free list's flags field. The mask selects the bits for key comparison and
+ * encryption.
  */
 const FREE_FLAGS = { mask: 0x207e, wanted: 0x08 };
 

@@ -1,11 +1,12 @@
 /**
- * Writes one large transaction in nested ones. LMDB keeps a transaction's dirty pages in an ascending array and takes free pages in
- * descending order, so each new page moves all others (`mdb_mid2l_insert`). A child has an array of its own, which is merged once.
+ * Speeds up a large transaction by splitting it into child transactions. LMDB keeps a transaction's dirty pages in an
+ * ascending array, but allocates free pages in descending order, so each insertion shifts the whole array
+ * (`mdb_mid2l_insert`). A child has its own small array, which is merged once.
  *
  *     transaction ─► a batch ─► a child for each of the next batches ─► the rest ─► commit
  *
- * A child cannot spill its parent's pages. So there are few, and if LMDB runs out of room all the same, the transaction is repeated
- * without them. A child that fails ends the whole transaction.
+ * A child cannot spill its parent's dirty pages to disk, so the number of children is limited. If LMDB still reaches
+ * its dirty-page limit, the transaction is retried without nesting. A failed child aborts the whole transaction.
  */
 import { noteProgress } from '../../common/progress.ts';
 import type { WritableTree } from '../table-store.ts';
@@ -22,8 +23,8 @@ export interface Nesting {
 export const NESTED: Nesting = { changes: 2_048, children: 14 };
 
 /**
- * No nesting, for systems where `malloc` may fail: the library misses that a child has not begun, and commits the
- * parent instead.
+ * No nesting, for systems where `malloc` may fail: if a child transaction fails to start, the library does not notice,
+ * and commits the parent instead.
  */
 export const FLAT: Nesting = { ...NESTED, children: 0 };
 
@@ -34,7 +35,7 @@ export interface Transactor {
   change(key: Buffer, value?: Buffer): void;
 }
 
-/** `write` may be repeated. Its buffers must not change until the end. */
+/** `write` may be called twice. The buffers that it passes must not change until this function returns. */
 export function writeNested(store: Transactor, write: (tree: WritableTree) => void, nesting: Nesting): void {
   try {
     store.transact(() => writeInBatches(store, write, nesting));

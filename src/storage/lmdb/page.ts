@@ -19,7 +19,7 @@ const NODE = { plain: 0, overflow: 0x01, tree: 0x02 };
 /** What a tree holds. Only the keys of the free list are numbers. */
 export type TreeKind = 'records' | 'trees' | 'free';
 
-/** What its parent says of a page. */
+/** A reference to a page, with the height and key bounds that its parent implies. */
 export interface PageRef {
   readonly number: number;
   /** 1 for a leaf. */
@@ -67,7 +67,7 @@ export class Page {
     return this.#isInOrder() ? undefined : 'has keys that are out of order';
   }
 
-  /** Whether this node can be read, whatever the others are like. */
+  /** Whether this node is well-formed and within the page, even if other nodes are damaged. */
   isInside(index: number): boolean {
     return this.#lengthAt(index) > 0;
   }
@@ -182,7 +182,7 @@ export class Page {
       const length = this.#lengthAt(index);
       if (length === 0 || node < HEADER_BYTES + upper) return false;
       used += length;
-      // Each node begins where another one ends.
+      // Without gaps, each node starts where another ends, so the XORs of all starts and of all ends are equal.
       starts ^= node;
       ends ^= node + length;
     }
@@ -203,7 +203,10 @@ export class Page {
   }
 }
 
-/** LMDB would take a page of a later transaction for its own, and write into the map. */
+/**
+ * Checks the page number and transaction number. LMDB would treat a page with a future transaction number as dirty, and
+ * write into the read-only map.
+ */
 const isHeaderOf = (bytes: Buffer, number: number, { transaction }: Meta): boolean =>
   u64At(bytes, 0) === number && u64At(bytes, 8) <= transaction;
 
@@ -213,7 +216,7 @@ export function checkPlace({ number, pages }: Overflow, { lastPage }: Meta): voi
     throw damage(`it refers to page ${number}, which it does not have`);
 }
 
-/** @throws BrokenStore unless `header` is that of these pages, and they have room for the value. */
+/** @throws BrokenStore unless `header` matches these overflow pages, and they are large enough for the value. */
 export function checkOverflow(
   header: Buffer,
   { number, pages, valueBytes }: Overflow & { readonly valueBytes: number },

@@ -1,6 +1,9 @@
 /** Deletes a large range in steps, so that no transaction is large. */
 
-/** `firstKeys` returns some of the keys that are left. Ask for the next step only when those of the one before have been removed. */
+/**
+ * Yields batches of keys to delete. `firstKeys` returns the first few remaining keys, so the caller must delete each
+ * batch before requesting the next.
+ */
 export function* keysInSteps(firstKeys: () => readonly Buffer[]): IterableIterator<readonly Buffer[]> {
   for (let keys = firstKeys(); keys.length > 0; keys = firstKeys()) yield keys;
 }

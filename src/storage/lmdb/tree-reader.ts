@@ -1,6 +1,6 @@
 /**
- * Reads one version of a tree from LMDB's file without LMDB, which believes every byte and crashes on a wrong one. Each page
- * on the way is checked (I12). The caller sees to it that no page of this version is overwritten meanwhile.
+ * Reads one version of a B-tree from LMDB's file, validating every page on the way (I12). LMDB itself validates
+ * nothing, and can crash on damage. The caller must ensure that no page of this version is overwritten meanwhile.
  */
 import { noteProgress } from '../../common/progress.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
@@ -67,7 +67,8 @@ export class TreeReader {
     const index = page.indexFor(key);
     if (index < page.count && page.compare(index, key) === 0)
       return { value: valueOf(this.#version, { page, index }, bytesMax), neighbours: [] };
-    // A damaged key in a branch leads to the leaf beside the right one, whose keys then break its bounds.
+    // On a miss at the edge of a leaf, also validate the adjacent leaf. If a damaged branch key has misdirected the
+    // search, that leaf's keys violate its bounds.
     const { low, high } = page.ref;
     if (index === 0 && low !== undefined) this.#leafFor(low, true);
     if (index === page.count && high !== undefined) this.#leafFor(high, false);
@@ -77,7 +78,10 @@ export class TreeReader {
     return { neighbours };
   }
 
-  /** The first extent on the way to a key's value for which `isAwaited` is true. That extent is not read. */
+  /**
+   * The first extent on the path to a key's value that is not in the page cache, according to `isAwaited`. That extent
+   * is not read.
+   */
   firstAwaited(key: Buffer, isAwaited: (extent: Extent) => boolean): Extent | undefined {
     const awaited = (place: Overflow): Extent | undefined => {
       const extent = this.#extentOf(place);
@@ -96,7 +100,10 @@ export class TreeReader {
     }
   }
 
-  /** Asks for the pages that a read of this range will need, and yields each before it reads it (`read-ahead.ts`). */
+  /**
+   * Prefetches the pages that a read of this range will need (`read-ahead.ts`). Yields each extent before reading it,
+   * so that the caller can wait for it.
+   */
   *readAhead(search: Search, limit: RangeLimit, request: (extent: Extent) => void): IterableIterator<Extent> {
     if (this.#tree.depth === 0) return;
     const tree = {
@@ -106,7 +113,10 @@ export class TreeReader {
     for (const place of new ReadAhead(tree, search, limit).walk(this.#root)) yield this.#extentOf(place);
   }
 
-  /** How many records of this range come before a page for which `isAwaited` holds (`range-probe.ts`). */
+  /**
+   * How many records of this range precede the first page that is not in the page cache, according to `isAwaited`
+   * (`range-probe.ts`).
+   */
   probe(search: Search, limit: RangeLimit, isAwaited: (extent: Extent) => boolean): number | undefined {
     if (this.#tree.depth === 0) return undefined;
     const tree = {
@@ -244,8 +254,8 @@ function attempt<Result>(read: () => Result, { onDamage }: Search): Result | und
 }
 
 /**
- * A cached page counts only for the same height and bounds, since a damaged page may refer to one that belongs
- * elsewhere.
+ * A cached page is reused only for the same height and bounds, since a damaged parent may point to a page that belongs
+ * elsewhere in the tree.
  */
 const isSameRef = (one: PageRef, other: PageRef): boolean =>
   one.height === other.height && isSameBound(one.low, other.low) && isSameBound(one.high, other.high);

@@ -1,8 +1,8 @@
 /**
- * What a store in memory held at one moment.
+ * A copy-on-write snapshot of the in-memory store.
  *
- * Nothing is copied at first. The store says what each key held before it changes, so a snapshot costs as much as has
- * changed since.
+ * Nothing is copied at first. The store passes each key's old value to `keep` before changing it, so the snapshot's
+ * size is proportional to the changes made since it was taken.
  */
 import { invariant } from '../../common/invariant.ts';
 import type { RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
@@ -18,7 +18,7 @@ interface Before {
 export class MemorySnapshot implements StoreSnapshot {
   readonly #records: SortedMap<Buffer>;
   readonly #onClose: () => void;
-  /** The keys that have changed since, as they were. */
+  /** The old values of the keys that have changed since the snapshot was taken. */
   readonly #before = new SortedMap<Before>();
   #isOpen = true;
 

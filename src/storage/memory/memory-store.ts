@@ -42,7 +42,7 @@ interface Pending {
 
 const nothing = (): undefined => undefined;
 
-/** `onCommit` is called when one more commit is pending. */
+/** `onCommit` is called each time a commit is queued. */
 export const createMemoryStore = (onCommit: () => void = nothing): MemoryStore =>
   new Store(new SortedMap(), onCommit);
 
@@ -148,7 +148,7 @@ class Store implements MemoryStore {
     invariant(!this.#dead, 'a store that crashed is not used again');
   }
 
-  /** Snapshots are told what a key held before it changes. */
+  /** Saves a key's old value in all open snapshots, before the key changes. */
   #keep(name: string, value: Buffer | undefined): void {
     for (const snapshot of this.#snapshots) snapshot.keep(name, value);
   }

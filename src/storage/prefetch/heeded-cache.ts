@@ -1,14 +1,17 @@
 /**
- * Stops prefetching where the file system does not heed it. ZFS, for one, reads a requested page only into a cache of its own. The
- * page then never arrives, and each command would wait for it until its time is up.
+ * Turns prefetching off if the file system ignores it. ZFS, for example, prefetches only into its own cache. The page
+ * then never appears in the page cache, and every command would wait for it until a timeout.
  *
- * Pages from a slow disk are late, too. A plain read of the late page tells the cases apart: it is slow only on a slow
- * disk.
+ * A slow disk also delays pages. A blocking read of an overdue page tells the two cases apart: it is slow only on a
+ * slow disk.
  */
 import type { Extent } from '../lmdb/tree-reader.ts';
 import type { CachedFile } from './prefetcher.ts';
 
-/** A page is late between these ages. An older one may have arrived, and been evicted again. */
+/**
+ * A page counts as late if it is still missing between `LATE_MS` and `STALE_MS` after its request. After that, it may
+ * have arrived and been evicted again.
+ */
 const LATE_MS = 200;
 const STALE_MS = 1_000;
 
@@ -19,7 +22,7 @@ const WATCHED_BYTES_MAX = 64 << 10;
 const UNHEEDED_MAX = 3;
 const OFF_MS = 600_000;
 
-/** After a slow test read, which has held up the main loop, no other is tried for this long. */
+/** The pause before the next test read after a slow one, since test reads block the event loop. */
 const REST_MS = 60_000;
 
 export interface Reads {

@@ -1,7 +1,8 @@
 /**
- * Has the pages of a key read from the disk before the main thread needs them.
+ * Prefetches a key's pages from disk before the main thread needs them. It is active only while the store is *cold*,
+ * that is, not entirely in the page cache.
  *
- *     warm: nothing is looked at ──(a slow read, and a sample lacks a page)──► cold ──(no page was missing for a while)──► warm
+ *     warm ──(a slow read, and a sampled page is not cached)──► cold ──(no page was missing for a while)──► warm
  *
  * Checking the page cache costs several times as much as a read from memory, so a store that fits into memory never
  * checks.
@@ -17,25 +18,25 @@ const FAULT_MS = 0.04;
 const COLD_MS = 5_000;
 
 /**
- * How many pages are sampled to confirm a cold store: a busy processor slows reads, too, and the process reads other
- * files.
+ * How many random pages are tested to confirm that the store is cold. A slow read alone is no proof: the CPU may be
+ * busy, and the process also reads other files.
  */
 const SAMPLED_PAGES = 16;
 
-/** What the operating system tells about its page cache. */
+/** Access to the operating system's page cache. */
 export interface Paging {
   /** Monotonic milliseconds. */
   now(): number;
   /** A number from 0 up to, but not including, 1. */
   random(): number;
-  /** A count that grows whenever this process reads from a disk, through a map or not. */
+  /** A counter that grows whenever this process reads from a disk, by page fault or by system call. */
   diskReads(): number;
-  /** Undefined where the system cannot be asked. */
+  /** Returns undefined if the page cache cannot be queried on this system. */
   openCache(): CachedFile | undefined;
 }
 
 export interface CachedFile {
-  /** Whether a part of LMDB's file is missing from the page cache. If so, the disk is asked for it. */
+  /** Whether a part of LMDB's file is missing from the page cache. If so, an asynchronous read of it is started. */
   isAwaited(position: number, length: number): boolean;
   close(): void;
 }
@@ -77,7 +78,7 @@ export class Prefetcher {
     if (this.#paging.now() - beganAt >= FAULT_MS) this.noteDiskReads();
   }
 
-  /** Looks whether the store is cold, if the process has read from a disk since the last call. */
+  /** Samples pages to detect a cold store, if the process has read from a disk since the last call. */
   noteDiskReads(): void {
     const reads = this.#paging.diskReads();
     if (reads === this.#diskReads) return;
@@ -98,7 +99,7 @@ export class Prefetcher {
   }
 
   startRange(from: Buffer, to: Buffer, limit: RangeLimit): number | undefined {
-    // The scrub may have rested for longer than a store stays cold.
+    // The background scrub may have paused for longer than `COLD_MS`, so test again whether the store is cold.
     if (!this.isCold) this.noteDiskReads();
     if (!this.isCold) return undefined;
     const cached = this.#attempt(() => this.#file.tables.probe({ from, to }, limit, this.#isAwaited));

@@ -1,18 +1,21 @@
 /**
- * Finds out how much of a range is in the page cache, and asks the disk for about one limit's worth after that. Unlike
- * `read-ahead.ts` it does not wait for a missing page: queued behind a checkpoint, one read can outlast the failure
- * timeout.
+ * Determines how much of a key range is in the page cache, and prefetches about `limit` more after that. Unlike
+ * `read-ahead.ts`, it never waits for a missing page: a read queued behind a checkpoint can take so long that the slave
+ * is declared dead.
  */
 import type { RangeLimit } from '../../common/store/ordered-store.ts';
 import type { Overflow, Page, PageRef } from '../lmdb/page.ts';
 
 export interface ProbedTree {
   page(ref: PageRef): Page;
-  /** Whether the pages are missing from the page cache. If so, the disk has been asked for them. */
+  /** Whether the pages are missing from the page cache. If so, an asynchronous read of them is started. */
   isAwaited(pages: Overflow): boolean;
 }
 
-/** How many leaves are requested before any has been seen. A missing branch counts as this many, too. */
+/**
+ * The number of leaves to prefetch while no leaf's size is known yet. A missing branch page also counts as this many
+ * leaves.
+ */
 const GUESSED_LEAVES = 32;
 
 export class RangeProbe {
@@ -23,7 +26,7 @@ export class RangeProbe {
   readonly #to: Buffer;
   readonly #limit: RangeLimit;
   readonly #seen = { records: 0, bytes: 0 };
-  /** How many leaves a limit takes, if they are like the last one. */
+  /** The number of leaves needed to fill `limit`, estimated from the last leaf read. */
   #leaves = GUESSED_LEAVES;
   /** How many more leaves are to be requested. Undefined while records are still being counted. */
   #ahead: number | undefined;

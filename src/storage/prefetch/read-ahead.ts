@@ -18,7 +18,7 @@ export class ReadAhead {
   readonly #to: Buffer;
   readonly #left: { records: number; bytes: number };
   readonly #values: Overflow[] = [];
-  /** How many more leaves the range needs, if they are like the last one. */
+  /** The number of further leaves that the range needs, estimated from the last leaf read. */
   #leaves = 0;
 
   constructor(
@@ -32,7 +32,10 @@ export class ReadAhead {
     this.#left = { ...limit };
   }
 
-  /** Yields each page before it reads it, so that the caller may wait for it. Last come the values on pages of their own. */
+  /**
+   * Yields each page before reading it, so that the caller can wait for it to load. The overflow pages of large values
+   * come last.
+   */
   *walk(root: PageRef): IterableIterator<Overflow> {
     yield* this.#visit(root);
     yield* this.#values;

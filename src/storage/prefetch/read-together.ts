@@ -1,6 +1,6 @@
 /**
- * Reads the pages of several keys of a cold store in parallel, for look-ups that cannot wait for another event-loop
- * turn.
+ * Loads the pages of several keys from disk in parallel, but synchronously, for lookups that cannot yield to the event
+ * loop.
  */
 import { noteProgress } from '../../common/progress.ts';
 import type { Prefetch } from '../table-store.ts';

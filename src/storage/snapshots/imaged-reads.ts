@@ -1,8 +1,9 @@
 /**
- * Reads of a snapshot that is made of a later version of the store, and the before-images of what has changed until then.
+ * Reads a snapshot that is reconstructed from a newer version of the store, plus the before-images (old values) of the
+ * keys changed in between.
  *
- * A range read must skip the keys that were added since, and there may be millions in a row. So each attempt skips a
- * limited number, and the next one goes on where it has stopped.
+ * A range read must skip the keys added since the snapshot, and there may be millions in a row. So each `attempt` skips
+ * a limited number, and the next attempt resumes where the last one stopped.
  */
 import { checkBounds } from '../checks.ts';
 import {
@@ -25,7 +26,7 @@ export interface Layers {
 /** How many added keys one attempt may skip. That takes about as long as reading a few pages of a backup. */
 const ADDED_KEYS_MAX = 8_192;
 
-/** This many bytes that were read for nothing count as one more skipped key. */
+/** Every this many bytes that are read but discarded count as one skipped key. */
 const BYTES_A_KEY = 1_024;
 
 /** The most records that are read at once to get past added keys. */
@@ -128,7 +129,7 @@ function stepOf(
   const earlier = images.range(from, laterEnd ?? to, limit);
   const next = endOf(earlier, limit) ?? laterEnd;
   const imaged = new Set(earlier.map(({ key }) => nameOf(key)));
-  // Damage can hide an image from a range, but not from `get`.
+  // Look up each key's image again: damage can hide an image from a range read, but not from `get`.
   const unchanged = later
     .filter(({ key }) => (next === undefined || key.compare(next) < 0) && !imaged.has(nameOf(key)))
     .map(({ key, value }) => ({ key, value: valueIn(images.get(key), value) }));
@@ -137,7 +138,7 @@ function stepOf(
   return { found, next, bytes: bytesOfRecords(later) + bytesOfRecords(earlier) };
 }
 
-/** Where the range goes on, if the limit has ended it. */
+/** The key at which to continue if the read was cut off by the limit; otherwise undefined. */
 function endOf(records: readonly StoredRecord[], limit: RangeLimit): Buffer | undefined {
   const last =
     records.length >= limit.records || bytesOfRecords(records) > limit.bytes ? records.at(-1) : undefined;

@@ -1,10 +1,12 @@
 /**
- * A snapshot that lasts for hours. LMDB reuses no page while an old read transaction is open, so this one moves on:
+ * A snapshot that can stay open for hours. LMDB reuses no pages while an old read transaction (a *view*) is open. So
+ * the snapshot keeps switching to the newest view, and saves the old values of changed keys as *before-images*:
  *
- *     a commit is on disk ─► a view of the new version ─► what it changed is copied from the old view ─► that one is closed
+ *     a commit is on disk ─► open a new view ─► copy the changed keys from the old view ─► close the old view
  *
- * Invariant: the snapshot is its view, except where it has an image. That holds at every moment, since images are taken from the
- * view, and the next view counts only when every needed key in which it differs has one. So commits never wait for this.
+ * Invariant: a key's value in the snapshot is its before-image if it has one, and otherwise its value in the current
+ * view. This always holds, since the view is switched only after every needed key that changed has its image. So
+ * commits never wait for the snapshot.
  */
 import { Bug } from '../../common/invariant.ts';
 import type { RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
@@ -19,7 +21,7 @@ import { ImagedReads, imageOf, Interrupted, type Reads } from './imaged-reads.ts
 /** The before-images of one snapshot (`io/image-file.ts`). */
 export interface Images extends Reads {
   has(key: Buffer): boolean;
-  /** Ends when reads see the images. */
+  /** Adds images, and waits until they are readable. */
   add(images: readonly StoredRecord[]): Task;
   close(): Task;
 }
@@ -45,7 +47,7 @@ export class MovingSnapshot implements LongSnapshot {
   }));
   #view: StoreSnapshot;
   #images: Images | undefined;
-  /** The newest version, and the keys of the commits up to it whose images are not being saved yet. */
+  /** The newest view, and the changed keys up to that view that are still queued for saving their images. */
   #next: { readonly view: StoreSnapshot; readonly changed: readonly Uint8Array[] } | undefined;
   #backlogBytes = 0;
   #isWorking = false;
@@ -73,7 +75,7 @@ export class MovingSnapshot implements LongSnapshot {
     return this.#reads.attempt(read);
   }
 
-  /** `heads`: the keys of the transaction that has just ended. */
+  /** Call after each transaction. `heads` lists the keys that it changed (`key-heads.ts`). */
   follow(heads: Uint8Array): void {
     if (this.#isOver || this.#backlogBytes > this.#source.limits.imageBacklogBytesMax) return;
     const before = this.#next;
@@ -101,7 +103,7 @@ export class MovingSnapshot implements LongSnapshot {
     this.#source.onEnd();
   }
 
-  /** Makes an error of the image file fail only this snapshot, since it says nothing about the store. */
+  /** Wraps reads of the image file, so that an error fails only this snapshot, not the store. */
   #guarded(images: Reads): Reads {
     const reading = <Result>(read: () => Result): Result => {
       try {

@@ -1,4 +1,4 @@
-/** The long snapshots of one store (`moving-snapshot.ts`), from their beginning until their files are closed. */
+/** Tracks a store's long-lived snapshots (`moving-snapshot.ts`) until their files are closed. */
 import { pause } from '../platform.ts';
 import type { LongSnapshot } from '../table-store.ts';
 import type { Task } from '../task.ts';

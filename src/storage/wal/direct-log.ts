@@ -1,13 +1,13 @@
 /**
- * Writes and flushes a short append to the log with one call, past the page cache: `O_DIRECT | O_DSYNC`, see open(2). That takes a
- * third of the processor time of `write` and `fdatasync`.
+ * Writes and flushes a short append to the log with one call that bypasses the page cache: `O_DIRECT | O_DSYNC`, see
+ * open(2). That takes a third of the processor time of `write` and `fdatasync`.
  *
- *     write ─► staged behind the beginning of its block ─► flush ─► whole blocks, padded with zeros
+ *     write ─► staged in memory, after its block's earlier bytes ─► flush ─► whole blocks, padded with zeros
  *
  * Long appends, and file systems that refuse direct writes, fall back to the page cache. Use this only for a log whose
- * commits count after their flush, since a staged write has not reached the operating system yet.
+ * commits are acknowledged after their flush, since a staged write has not reached the operating system yet.
  *
- * Invariant: the memory holds the file's bytes from `#start` up to `#end`, as they are after the next flush.
+ * Invariant: `#memory` holds the file's bytes from `#start` up to `#end`, as they will be after the next flush.
  */
 import { invariant } from '../../common/invariant.ts';
 import { codeOf } from '../../common/util/thrown.ts';
@@ -128,7 +128,7 @@ export class DirectLog implements LogWriter {
 
   /**
    * Whether a direct write has succeeded. If it was short or refused, the bytes are written through the page cache
-   * instead, which also brings out why a write was short.
+   * instead, which also surfaces the error behind a short write.
    * @throws the system's error.
    */
   #isWritten(target: WriteTarget, written: number | Error): boolean {
@@ -149,7 +149,7 @@ export class DirectLog implements LogWriter {
     return false;
   }
 
-  /** Hands what is staged to the system, and forgets the file. */
+  /** Writes the staged bytes through the page cache, and closes the direct descriptor. */
   #spill(): void {
     const file = this.#isStaged ? this.#target?.file : undefined;
     this.close();
@@ -158,7 +158,7 @@ export class DirectLog implements LogWriter {
     writePieces(file, [this.#memory.subarray(0, this.#end - this.#start)], this.#start);
   }
 
-  /** Returns whether the next write can be staged. */
+  /** Prepares direct writes to `file` at `position`. Returns false if they are not possible. */
   #aimAt(file: OpenFile, position: number): boolean {
     if (this.#target !== undefined) return true;
     const kept = position % this.#limits.blockBytes;

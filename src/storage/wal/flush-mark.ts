@@ -1,11 +1,12 @@
 /**
- * A flush mark says up to where a log was on disk. Without it, a damaged or missing end looks like a torn write (I10).
+ * A flush mark records how far the write-ahead log is known to be durable. Without it, a damaged or missing tail would
+ * look like a harmless torn write (I10).
  *
  *      f64 number of the segment │ f64 sequence of the commit
  *
- * It is written only after the flush, so it may be behind the truth, but never ahead. It stands in a file of its own
- * (`mark-file.ts`), and in the first commit after the flush. There it is the deletion of an empty range, which earlier
- * versions pass over.
+ * A mark is written only after its flush, so it may lag, but is never ahead. It is stored in a separate file
+ * (`mark-file.ts`), and in the first commit after the flush. In a commit it is encoded as the deletion of an empty
+ * range, which earlier versions ignore.
  */
 import { generationIn, intactCommitsBehind, type StoredCommit } from '../../common/store/commit-record.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
@@ -37,7 +38,7 @@ export function changeOfFlushMark(mark: FlushMark): Change {
   return { kind: 'delete-range', from, to: EMPTY };
 }
 
-/** The marks in the intact commits of a file from this position on, whatever lies between them. */
+/** The marks in all intact commits from `position` on, skipping any damaged bytes between them. */
 export const flushMarksBehind = (bytes: Buffer, position: number): readonly FlushMark[] =>
   flushMarksIn(intactCommitsBehind(bytes, position, generationIn(bytes)));
 
@@ -54,8 +55,9 @@ const isFlushMark = (from: Buffer, to: Buffer): boolean =>
   TAG.equals(from.subarray(0, TAG.length));
 
 /**
- * Whether a log that ends here lacks something. Sequences count only within a segment: they begin anew when a directory
- * comes back from an earlier version, and a later segment says itself what it needs of earlier ones.
+ * Whether a log that ends at `end` lacks commits that `mark` says were durable. Sequence numbers are compared only
+ * within a segment, because they restart after a downgrade. A later segment's head already states which earlier commits
+ * it needs.
  */
 export const endsBefore = (end: FlushMark, mark: FlushMark): boolean =>
   end.number === mark.number ? end.sequence < mark.sequence : end.number < mark.number;

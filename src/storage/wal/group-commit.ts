@@ -5,9 +5,9 @@
  *                (a turn)       │                                       'fsync': written and flushed
  *                               └ flushed soon, also with 'os'
  *
- * While the disk is full, commits wait. This may show only when the log is flushed, and then any record since the last good
- * flush may be lost. So all of them are written again. Until then, they are in memory: at most `unflushedBytesMax`, and one
- * group of commits.
+ * While the disk is full, commits wait. A full disk may be reported only by a flush, and then any record since the last
+ * successful flush may be lost, so all those records are written again. For that purpose, unflushed records are kept in
+ * memory: at most `unflushedBytesMax`, plus one group of commits.
  */
 import type { Change } from '../../common/store/ordered-store.ts';
 import type { FullDisk } from '../full-disk.ts';
@@ -28,9 +28,9 @@ export interface GroupCommitOptions {
   readonly disk: FullDisk;
   readonly limits: StorageLimits;
   readonly durability: Durability;
-  /** Whether commits must wait, because their effects pile up somewhere else. */
+  /** Backpressure: commits wait while this returns true. */
   isBehind(): boolean;
-  /** Whether nothing else of the store uses the disk. */
+  /** Whether no other part of the store is using the disk. */
   isDiskIdle(): boolean;
   failed(error: unknown): void;
 }
@@ -85,7 +85,7 @@ export class GroupCommit {
     if (this.#waiting.length > 0) this.#schedule();
   }
 
-  /** Ends when everything that is done is on disk, or after `stop`. */
+  /** Waits until all finished commits are on disk, or `stop` is called. */
   *onDisk(): Task {
     if (this.#isStopped || this.#log.isFlushed) return;
     yield* until((resolve) => {
@@ -94,7 +94,7 @@ export class GroupCommit {
     });
   }
 
-  /** After a failure, nothing more is written or reported. */
+  /** Called when the store fails. Afterwards nothing is written, and no commit completes. */
   stop(): void {
     this.#isStopped = true;
     this.#waiting = [];
@@ -107,9 +107,9 @@ export class GroupCommit {
   }
 
   /**
-   * The first commits of a turn of the event loop are written at the end of the current callback, so that they do not
-   * wait needlessly. Further ones are written in the next turn. Otherwise, a caller that commits again from `done`
-   * could keep the loop from its sockets and timers.
+   * Schedules a write. The first commits of an event-loop turn are written right after the current callback, for low
+   * latency. Further commits wait for the next turn. Otherwise, a caller that commits again from `done` could starve
+   * sockets and timers.
    */
   #schedule(): void {
     if (this.#isScheduled || this.#pending !== undefined || this.#isStopped) return;
@@ -121,7 +121,7 @@ export class GroupCommit {
     };
     if (this.#hasWritten) return loop.nextTurn(write);
     this.#hasWritten = true;
-    // Resetting the flag is no reason for another turn of the event loop.
+    // 'background': resetting the flag should not itself force another event-loop turn.
     loop.nextTurn(() => (this.#hasWritten = false), 'background');
     loop.soon(write);
   }
@@ -141,16 +141,16 @@ export class GroupCommit {
     if (this.#refusal !== undefined || durability === 'fsync') return this.#flush();
     this.#settle(group);
     if (this.#log.unflushedBytes >= limits.unflushedBytes) this.#flush();
-    // The timer does not keep the process running, since the system has everything.
+    // The timer need not keep the process alive, since the operating system already has the data.
     else this.#cancelFlushTimer ??= loop.after(FLUSH_DELAY_MS, () => this.#flush(), 'background');
   }
 
-  /** Whether backpressure holds commits back. The next flush, or the tables, resume them when there is room again. */
+  /** Whether backpressure holds commits back. They continue after the next flush, or when `resume` is called. */
   #mustWait(): boolean {
     const isMuch = this.#log.unflushedBytes > this.#options.limits.unflushedBytesMax;
     if (isMuch) this.#flush();
     if (isMuch || !this.#options.isBehind()) return isMuch;
-    // Poll as well, since the backlog may also be dropped instead of written.
+    // Poll as well: `isBehind` can turn false without a call to `resume`, if the backlog is dropped instead of written.
     this.#cancelStallTimer?.();
     this.#cancelStallTimer = this.#options.loop.after(STALL_LOOK_MS, () => this.#schedule(), 'background');
     return true;
@@ -174,9 +174,9 @@ export class GroupCommit {
     runTask(this.#flushAll(), (error) => this.#options.failed(error));
   }
 
-  /** Flushes the log until nobody wants it any more, and writes again what a full disk has not taken. */
+  /** Flushes the log until no further flush is requested. Rewrites whatever a full disk has rejected. */
   *#flushAll(): Task {
-    // Only the first flush may block, or the sockets would never have their turn.
+    // Only the first flush may block the main thread, so that sockets are not starved.
     for (let mayBlock = true; this.#mustFlush; mayBlock = false) {
       this.#mustFlush = false;
       const waiters = this.#onFlushed.length;

@@ -1,7 +1,7 @@
 /**
- * Decides whether the log is flushed in the main thread. For one client that writes again as soon as it is answered,
- * the round trip to another thread takes as long as a fast disk. But a blocking flush serves nobody meanwhile. So it is
- * used only while there is no other traffic, and the disk has been fast for long.
+ * Decides whether to fsync the log synchronously on the main thread. For a single client with back-to-back writes, the
+ * hand-off to another thread costs as much as the fsync of a fast disk. But a synchronous flush blocks all other
+ * clients. So it is used only while there is no other traffic, and the disk has been consistently fast.
  */
 
 /**
@@ -12,10 +12,10 @@ const READS_MAX = 3;
 /** If a flush takes longer than this, the round trip to another thread does not matter. */
 const FAST_MS = 2;
 
-/** After a slow flush, this many must be fast for each millisecond that it took. */
+/** The penalty for a slow flush: the number of fast flushes required per millisecond that it took. */
 const FLUSHES_A_MS = 10;
 
-/** This many flushes must be fast after there was other traffic. */
+/** The number of fast flushes required after other traffic. */
 const FLUSHES_AFTER_OTHERS = 4;
 
 export class InlineFlush {
@@ -28,7 +28,10 @@ export class InlineFlush {
     this.#missing = fastFlushesMin;
   }
 
-  /** A flush begins. `reads`: how often the process has read from a socket so far. Returns whether it may block. */
+  /**
+   * Call before each flush, with the process's total count of socket reads. Returns whether the flush may be
+   * synchronous.
+   */
   begin(reads: number): boolean {
     this.#isAlone = reads - this.#reads <= READS_MAX;
     this.#reads = reads;

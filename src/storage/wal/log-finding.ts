@@ -1,4 +1,7 @@
-/** Finds the log in a directory's segment files, and tells a damaged one from one that a crash has torn (I9 to I11). */
+/**
+ * Recovers the write-ahead log from its segment files, and distinguishes corruption from a write torn by a crash (I9 to
+ * I11).
+ */
 import { invariant } from '../../common/invariant.ts';
 import { commitBytesOf } from '../../common/store/commit-record.ts';
 import { StoreFailure } from '../../common/store/ordered-store.ts';
@@ -8,7 +11,7 @@ import { endsBefore, type FlushMark, flushMarksBehind, flushMarksIn } from './fl
 import { bytesOf } from './segment-files.ts';
 import { decodeSegment, endOf, findLog, type RecoveredStore, salvageLog, type Segment } from './segments.ts';
 
-/** Bytes of a segment file, as they were read. */
+/** The end of a segment file, as read at startup. These bytes may not be durable yet. */
 export interface Tail {
   readonly file: OpenFile;
   readonly position: number;
@@ -23,7 +26,7 @@ export class LogFinding {
   readonly #marks: FlushMark[];
   readonly #letter: string | undefined;
 
-  /** `mark` is the flush mark from the file `flushed` (`mark-file.ts`). */
+  /** `mark` says how far the log was known to be durable. It comes from the file `flushed` (`mark-file.ts`). */
   constructor(files: readonly OpenFile[], mark: FlushMark | undefined, letter: string | undefined) {
     this.#letter = letter;
     this.#marks = mark === undefined ? [] : [mark];
@@ -49,7 +52,7 @@ export class LogFinding {
     return this.salvaged()?.records.all().next().done === false;
   }
 
-  /** Throws a `StoreFailure` if a part is missing that was on disk. */
+  /** Recovers the complete log. Throws a `StoreFailure` if any part that was durable is missing. */
   whole(): RecoveredStore {
     const found = findLog(this.#segments, this.#letter);
     const last = found?.chain.at(-1);
@@ -76,7 +79,7 @@ export class LogFinding {
     });
   }
 
-  /** The end of the log, as far back as it can be read. */
+  /** Recovers the newest part of the log, back to the first gap. */
   salvaged(): RecoveredStore | undefined {
     return salvageLog(this.#segments, this.#letter);
   }
@@ -93,7 +96,7 @@ function contentOf(file: OpenFile): Buffer {
   try {
     return bytesOf(file);
   } catch (error) {
-    // A bad sector, or a file system that has checksums of its own.
+    // EIO means a bad sector, or a checksum failure in the file system.
     if (codeOf(error) === 'EIO') throw new StoreFailure('a file of the write-ahead log cannot be read (EIO)');
     throw error;
   }

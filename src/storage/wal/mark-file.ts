@@ -1,10 +1,10 @@
 /**
- * The file `flushed`: up to where the log and the tables of a store were on disk (I10).
+ * The file `flushed`, which records how far a store's log and tables are known to be durable (I10).
  *
  *      u32 checksum │ flush mark (`flush-mark.ts`) │ f64 last transaction of LMDB
  *
- * It is overwritten in place, and never flushed. So it costs one system call, and is exact unless the power fails. A file
- * that is missing or invalid says nothing. Earlier versions leave it as it is.
+ * The file is overwritten in place, and never fsynced. So an update costs one system call, and the file is current
+ * unless the power fails. A missing or invalid file is ignored. Earlier versions of Piazza do not touch it.
  */
 import { checksum } from '../../common/util/checksum.ts';
 import { saysFull } from '../full-disk.ts';
@@ -46,7 +46,7 @@ export class MarkFile {
     this.#write();
   }
 
-  /** Writes the file again, also if somebody has deleted it. */
+  /** Rewrites the file, and recreates it if it was deleted. */
   renew(): void {
     if (this.#file?.isLost() === true) this.close();
     this.#write();
@@ -63,7 +63,7 @@ export class MarkFile {
       this.#file ??= this.#files.open(MARK_FILE);
       this.#file.write([this.#bytes], 0);
     } catch (error) {
-      // The old mark is still true, and the next flush tries again.
+      // Ignore a full disk: the old mark is still a valid lower bound, and the next flush tries again.
       if (!saysFull(error)) throw error;
     }
   }

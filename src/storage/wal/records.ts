@@ -1,9 +1,9 @@
 /**
  * The records that a store keeps in memory.
  *
- * There are two kinds of records. *Small* ones are in memory, and are read there. Those *of the log* are only for the next
- * start: their keys begin with a letter of their own and rise, they are deleted from the front, and they can be read until a
- * new one is put.
+ * There are two kinds of records. *Small records* always stay in memory, and are read from there. *Log records* are
+ * needed only for recovery at the next start. Their keys share a reserved first letter, are written in ascending order,
+ * and are deleted oldest first. After a start they are readable only until the first new log record is written.
  */
 import { invariant } from '../../common/invariant.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
@@ -17,7 +17,7 @@ export const keyOf = (name: string): Buffer => Buffer.from(name, 'latin1');
 
 export class Records {
   readonly #letter: string | undefined;
-  /** The small records, and those of the log as long as they can be read. */
+  /** The small records, plus the log records until `forgetLog` is called. */
   readonly #known = new SortedMap<Buffer>();
   #isLogKnown = true;
   /** The key range of the log: from the first key up to, but not including, the second. */
@@ -109,5 +109,5 @@ export class Records {
   }
 }
 
-/** The next name in order. */
+/** The smallest key that sorts after `name`. */
 const after = (name: string): string => `${name}\0`;

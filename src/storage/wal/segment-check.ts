@@ -12,7 +12,7 @@ export interface Part {
   readonly file: OpenFile;
   /** How many bytes of the segment are on disk. */
   readonly length: number;
-  /** False once the file may be written from its start again, or closed. */
+  /** False once the file may be reused for another segment, or closed. */
   isNeeded(): boolean;
 }
 
@@ -24,7 +24,7 @@ export class SegmentCheck {
     this.#loop = loop;
   }
 
-  /** Ends when no read is under way. */
+  /** Waits until no read is in flight. */
   *idle(): Task {
     while (this.#reads > 0) yield* pause(this.#loop, 1);
   }

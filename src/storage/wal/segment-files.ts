@@ -1,8 +1,8 @@
 /**
- * The files of a store's log: `log.0`, `log.1`, … Each holds a segment (`segments.ts`), or waits for the next one.
+ * The files of the write-ahead log: `log.0`, `log.1`, … Each holds a segment (`segments.ts`), or is free for reuse.
  *
- * They are written from their start again and again, and never renamed. Overwriting existing blocks needs no changes in the
- * file system's own journal, so a flush is quick.
+ * Files are recycled by overwriting them from the start, and are never renamed. Overwriting existing blocks does not
+ * touch the file system's own journal, so a flush is quick.
  */
 import type { Files, OpenFile } from '../platform.ts';
 import type { Task } from '../task.ts';
@@ -59,7 +59,7 @@ export class SegmentFiles {
     return file;
   }
 
-  /** To be called before a file is written from its start again. */
+  /** Truncates an oversized file. Call before the file is reused. */
   shorten(file: OpenFile): void {
     if (file.size() > GROWTH_MAX * this.#usualBytes) file.truncate(this.#usualBytes);
   }

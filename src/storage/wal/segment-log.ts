@@ -1,16 +1,18 @@
 /**
- * The log of a store on disk: where each commit is written, once.
+ * The write-ahead log on disk, as a chain of segments. Each segment begins with a *head*, which repeats all live
+ * records except the append-only *log records* (`records.ts`).
  *
  *      append ─► the last segment ─► it is full: a new one begins, in a file that is free
- *      flush ──► all of that is on disk ─► files that only have deleted records of the log are free
+ *      flush ──► all of that is on disk ─► files with only deleted log records are freed
  *
- * After an error, a new segment gets everything again that may not be on disk. What segments hold, and how they are found again,
- * is in `segments.ts`. This file does not know who waits for a commit.
+ * After a write error, everything that may not be on disk is rewritten into a new segment. `segments.ts` has the format
+ * and the recovery. Acknowledging commits is up to `group-commit.ts`.
  *
  * Invariants
- *   1. A file is free only when everything that is needed is elsewhere, and on disk there unless nothing ever was.
+ *   1. A file is reused only when all its needed data is in other files, and is durable there if it was ever
+ *      durable.
  *   2. After an error, nothing is appended or flushed before `writeAgain`.
- *   3. A flush is marked before anybody hears of it, and never before it has ended (`flush-mark.ts`).
+ *   3. A flush mark is written after its flush has ended, and before the flush is reported (`flush-mark.ts`).
  */
 import { invariant } from '../../common/invariant.ts';
 import { encodeCommit, GENERATION_BYTES } from '../../common/store/commit-record.ts';
@@ -33,7 +35,7 @@ export interface SegmentLogOptions {
   readonly limits: StorageLimits;
   /** The first letter of the keys of the log, if there is one (`records.ts`). */
   readonly letter: string | undefined;
-  /** Whether the space for two segments is taken from the start, which is enough for small records. */
+  /** Whether to preallocate two segments, which is enough for a store without log records. */
   readonly isReserved: boolean;
   readonly writer?: LogWriter | undefined;
 }
@@ -46,7 +48,7 @@ interface Live {
   readonly file: OpenFile;
   /** The sequence number of the last commit before this segment. */
   readonly after: number;
-  /** Whether everything in this segment's head is in the segments before it, too. */
+  /** Whether this segment's head only repeats data that earlier segments also hold. */
   readonly isOnward: boolean;
   /**
    * The end of the log's key range as of this segment. The segment is not needed once the log is trimmed up to there.
@@ -57,7 +59,7 @@ interface Live {
   flushedLength: number;
 }
 
-/** A record of the log that may not be on disk. */
+/** A log record that may not be durable yet, and is kept so that it can be rewritten. */
 interface Young {
   readonly sequence: number;
   readonly put: Put;
@@ -105,7 +107,7 @@ export class SegmentLog {
   /** Whether the mark of the last flush has been written into a commit. */
   #isFlushNoted = true;
   #young: Young[] = [];
-  /** The bytes that the start has found after the flush mark. */
+  /** The bytes found after the flush mark at startup, which may not be durable. */
   #tails: Tail[] = [];
   /** The files with unflushed writes, oldest first. */
   readonly #unflushed = new Set<OpenFile>();
@@ -122,7 +124,7 @@ export class SegmentLog {
     this.#free = [...this.#files.all];
   }
 
-  /** Everything that was applied. */
+  /** The records after all commits that were passed to `apply`. */
   get records(): Records {
     return this.#records;
   }
@@ -140,14 +142,14 @@ export class SegmentLog {
     return this.#files.sizeBytes;
   }
 
-  /** Reads the files. What they hold counts only with `resume`. */
+  /** Reads the segment files. The result takes effect only when it is passed to `resume`. */
   find(): LogFinding {
     const finding = new LogFinding(this.#files.all, this.marks.found?.log, this.#options.letter);
     this.#number = finding.lastNumber;
     return finding;
   }
 
-  /** Goes on with a log that was found. */
+  /** Adopts the recovered log as the current state. */
   resume(finding: LogFinding, found: RecoveredStore | undefined): void {
     const last = found?.chain.at(-1);
     if (found === undefined || last === undefined) return;
@@ -167,8 +169,8 @@ export class SegmentLog {
   }
 
   /**
-   * Treats the log records of the last segments as young, up to `mergedBytes`, so that the next segment takes them
-   * over.
+   * Marks the log records of the last segments as unflushed, up to `mergedBytes`, so that they are rewritten into the
+   * next segment, and those segments are freed.
    */
   #merge(chain: readonly Linked[]): void {
     let bytes = 0;
@@ -180,9 +182,10 @@ export class SegmentLog {
     }
   }
 
-  /** Begins the segment of this start. Everything that was found is on disk then. */
+  /** Begins a new segment at startup. When this returns, all recovered data is durable. */
   begin(): void {
-    // The last process may have ended after a failed flush, whose pages pass for clean, or before it had flushed a new name (I3).
+    // Rewrite the tails, and sync the directory (I3). The previous process may have died after a failed flush, which
+    // leaves unwritten pages marked clean, or before syncing a new file's name.
     for (const { file, bytes, position } of this.#tails.splice(0)) writeAll(file, [bytes], position);
     this.#options.platform.files.flushNames();
     for (const { file } of this.#live) this.#writer.flushNow(file);
@@ -214,7 +217,7 @@ export class SegmentLog {
     this.flushNow();
   }
 
-  /** Throws the system's error if the disk does not take the commits. Then none of them counts. */
+  /** Appends commits. If the write fails, throws the system's error, and none of the commits counts as appended. */
   append(commits: readonly Commit[]): void {
     let pieces = this.#encode(commits);
     const limit = Math.max(this.#options.limits.segmentBytes, HEADS * this.#headBytes);
@@ -239,7 +242,7 @@ export class SegmentLog {
     return pieces;
   }
 
-  /** The next commit that was appended counts from now on, also for readers. */
+  /** Makes the next appended commit visible to readers. */
   apply(changes: Commit): void {
     this.#applied += 1;
     for (const change of changes) {
@@ -251,7 +254,7 @@ export class SegmentLog {
     this.#last.logEnd = this.#records.log[1];
   }
 
-  /** Ends when everything that was appended before is on disk. Wait for this before the next call. */
+  /** Makes all earlier appends durable. Calls must not overlap. */
   *flush(): Task {
     const flush = this.#startFlush();
     for (const file of flush.files) yield* this.#writer.flush(file);
@@ -291,7 +294,7 @@ export class SegmentLog {
     }));
   }
 
-  /** The next commit begins a new segment. */
+  /** Makes the next commit begin a new segment. */
   endSegment(): void {
     this.#ended = this.#last;
   }

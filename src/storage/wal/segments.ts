@@ -1,13 +1,14 @@
 /**
- * The log of a store is cut into segments, each in a file of its own. This is how they are found again.
+ * The format and recovery of the write-ahead log's segments, one per file. A segment's *head* repeats all *small
+ * records*, meaning all but the append-only *log records* (`records.ts`).
  *
  *      a segment     │ head: all small records │ commit │ commit │ … ░ what the file held before ░
  *
- *      the log       3 ◄── 4 ◄── 5          each head names the segment before it, and the last commit there that counts
- *                           ◄── 6           6 began when the end of 4 was lost, and 5 with it
+ *      the log       3 ◄── 4 ◄── 5          each head names the previous segment, and its last valid commit
+ *                           ◄── 6           6 replaces 5, after the end of 4 and all of 5 were lost
  *
- * A segment is needed as long as one of its records of the log is (`records.ts`). The others stay on the disk until their files
- * are written again, so what is found may be older than the log, or beside it.
+ * A segment is needed as long as it holds a live log record. Obsolete segments stay on disk until their files are
+ * reused, so recovery may find segments that predate the log, or belong to an abandoned branch of it.
  */
 import {
   type StoredCommit,
@@ -19,14 +20,14 @@ import { type Change, StoreFailure } from '../../common/store/ordered-store.ts';
 import { type Put, Records } from './records.ts';
 
 export interface Head {
-  /** Rises with each segment that is begun in a directory. */
+  /** The segment's number, which increases with each new segment. */
   readonly number: number;
-  /** The segment before this one, and the last commit there that counts. */
+  /** The number of the previous segment, and the sequence of its last valid commit. */
   readonly previous: number;
   readonly after: number;
   /** Whether the commit `after` was on disk when this segment was begun. */
   readonly isBehindFlush: boolean;
-  /** The records of the log that earlier segments hold: from the first key up to, but not including, the second. */
+  /** The key range of the log records in earlier segments. The end is exclusive. */
   readonly log: readonly [string, string];
 }
 
@@ -41,7 +42,7 @@ export interface Segment extends Head {
 
 const HEAD_KEY = Buffer.from('head');
 
-/** `records`: all small records, and the records of the log that no earlier segment holds for sure. */
+/** `records` are all small records, plus the log records that are not known to be durable in an earlier segment. */
 export const encodeHead = (
   head: Head,
   records: readonly Put[],
@@ -66,7 +67,7 @@ export function decodeSegment(bytes: Buffer): Segment | undefined {
 
 export const endOf = ({ commits, sequence }: Segment): number => commits.at(-1)?.sequence ?? sequence;
 
-/** What a store had when its last commit was written. */
+/** A store's state as of its last commit. */
 export interface RecoveredStore {
   readonly records: Records;
   /** The segments that are needed, oldest first. */
@@ -79,7 +80,10 @@ export interface Linked extends Segment {
   readonly logEnd: string;
 }
 
-/** Returns undefined if there is no log. Throws a `StoreFailure` if a part is missing that was on disk. */
+/**
+ * Recovers the log, or returns undefined if there is none. Throws a `StoreFailure` if any part that was durable is
+ * missing.
+ */
 export function findLog(
   segments: readonly Segment[],
   letter: string | undefined,
@@ -96,7 +100,7 @@ export function findLog(
   return undefined;
 }
 
-/** The last segment, and those before it as far back as there is no gap. */
+/** Recovers what it can: the last segment, and its predecessors back to the first gap. */
 export function salvageLog(
   segments: readonly Segment[],
   letter: string | undefined,
@@ -111,7 +115,7 @@ function chainTo(
   byNumber: ReadonlyMap<number, Segment>,
   letter: string | undefined,
 ): { readonly chain: readonly Segment[]; readonly isWhole: boolean } {
-  // The log is deleted from the front, and only the last segment knows up to where.
+  // Only the last segment records how far the front of the log has been trimmed.
   const [first] = read([last], letter).records.log;
   const chain = [last];
   for (let next = last; next.log[0] < next.log[1] && first < next.log[1];) {

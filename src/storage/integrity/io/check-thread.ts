@@ -1,4 +1,7 @@
-/** Both ends of the deferred check's thread. It reads the file without LMDB, so it may be stopped at any moment. */
+/**
+ * Starts and runs the thread that checks large tables in the background. The thread reads the file without LMDB, so it
+ * can be terminated at any moment.
+ */
 import { parentPort, Worker } from 'node:worker_threads';
 
 import { lowerThreadPriority } from '../../../common/io/priority.ts';

@@ -3,7 +3,8 @@
  *
  *      DIR/data.mdb, log.0 … ─► DIR/damaged.new/ ─► DIR/damaged.1/
  *
- * They stay inside the directory, which may be a mount point. A move that a crash has cut short is finished by the next start.
+ * The files stay inside the data directory, since it may be a mount point. If a crash interrupts the move, the next
+ * start finishes it.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -16,7 +17,7 @@ import { checkNotInUse } from '../../lmdb/io/directory-lock.ts';
 import { MARK_FILE } from '../../wal/mark-file.ts';
 import { CHECK_MARK_FILE } from '../check-mark.ts';
 
-/** A store that has this file is not used again. It holds the reason. */
+/** A store that has this file is not used again. The file contains the reason. */
 export const FAILED_FILE = 'FAILED';
 
 const FILES = new RegExp(
@@ -28,7 +29,7 @@ const FOLDER = /^damaged\.(\d+)$/;
 /** The maximum number of stores that are set aside. A disk that fails more often needs an operator. */
 const FOLDERS_MAX = 5;
 
-/** Whether a start has failed because a check has found damage. An error that nobody has foreseen proves none. */
+/** Whether opening failed because a check found damage. An unexpected error does not count as proof of damage. */
 export function isDamage(error: unknown): error is Error {
   if (!(error instanceof StoreFailure)) return error instanceof BrokenStore;
   return error.reason === 'damaged' && (error.cause === undefined || isDamage(error.cause));
@@ -45,7 +46,10 @@ const folderOf = (dir: string, number: number): string => join(dir, `damaged.${n
 
 export const hasSetAside = (dir: string): boolean => numbersIn(dir).length > 0;
 
-/** This process must not have the store open. Returns where the files are. Throws with a message for the user. */
+/**
+ * Moves the store's files, and returns their new folder. This process must not have the store open. Throws with a
+ * message for the user.
+ */
 export function setAside(dir: string): string {
   checkNotInUse(dir);
   if (numbersIn(dir).length >= FOLDERS_MAX) {
@@ -58,7 +62,7 @@ export function setAside(dir: string): string {
   return move(dir);
 }
 
-/** To be called before a store is opened. */
+/** Completes a move that a crash interrupted. Call before opening a store. */
 export function finishSettingAside(dir: string): void {
   if (!existsSync(join(dir, UNFINISHED))) return;
   checkNotInUse(dir);

@@ -1,4 +1,4 @@
-/** Finds out why a commit of LMDB's library has failed. */
+/** Extracts the cause of a failed commit from the `lmdb` package's error. */
 import { setTimeout as pause } from 'node:timers/promises';
 
 /**
@@ -7,8 +7,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 const REASON_MS = 5_000;
 
 /**
- * The error of a failed LMDB commit has a promise, which is rejected with the reason. It must be handled. Undefined for
- * other errors.
+ * The cause of a failed commit, or undefined for other errors. The cause arrives as the rejection of the promise
+ * `commitError`, which must be handled.
  */
 function reasonBehind(error: unknown): Promise<unknown> | undefined {
   if (!(error instanceof Error) || !('commitError' in error)) return undefined;
@@ -23,7 +23,7 @@ function reasonBehind(error: unknown): Promise<unknown> | undefined {
 export const soon = <Result>(reason: Promise<Result>): Promise<Result | undefined> =>
   Promise.race([reason, pause(REASON_MS, undefined, { ref: false })]);
 
-/** Rejects with the reason itself, where the library has one. */
+/** Wraps a commit so that it rejects with the underlying cause, if the library provides one. */
 export const withReason = <Result>(commit: Promise<Result>): Promise<Result> =>
   commit.catch(async (error: unknown) => {
     throw (await reasonBehind(error)) ?? error;

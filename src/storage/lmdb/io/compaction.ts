@@ -95,8 +95,9 @@ async function replace(dir: string, lmdb: LmdbEnvironment): Promise<void> {
 }
 
 /**
- * A copy has only one meta page, and an empty free list. On that, `mdb_page_alloc` of the pinned version crashes if a transaction
- * frees so many pages that their list needs pages of its own. A small transaction that changes nothing mends both.
+ * Runs a no-op transaction on the copy, and verifies it. A fresh copy has only one valid meta page, and an empty free
+ * list. In that state, `mdb_page_alloc` of our LMDB version crashes if a transaction frees so many pages that their
+ * list needs overflow pages. The transaction writes the second meta page, and starts the free list.
  */
 async function finishCopy(folder: string): Promise<void> {
   const root = open({ ...environmentOptions(folder), noMetaSync: false });

@@ -1,9 +1,9 @@
 /**
- * Whether another process has a store's directory open, asked without LMDB. A file that is being written would look damaged,
- * and a directory in use must never be moved.
+ * Detects whether another process has a store's directory open, without opening LMDB. This matters because a file being
+ * written would look damaged, and a directory in use must never be moved.
  *
- * LMDB holds a lock of the kernel on the first byte of `lock.mdb`. Where that cannot be asked for, only its table of readers
- * tells (`lmdb-environment.ts`).
+ * LMDB holds an fcntl lock on the first byte of `lock.mdb`. Where fcntl is unavailable, the only check is LMDB's reader
+ * table (`lmdb-environment.ts`).
  */
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { join } from 'node:path';

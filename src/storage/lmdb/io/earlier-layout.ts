@@ -3,9 +3,9 @@
  *
  *     a tree of LMDB, and later commits in journal.0 and journal.1 ─► the log's segments ─► signposts in place of the tree
  *
- * The *signposts* are the records that those versions read first. They tell them that the data is of a later version,
- * so that they stop. A store without a log is small. So it is written back when it is closed, and those versions can go
- * on with it.
+ * The *signposts* replace the records that older versions read first. They announce a newer format, so that an older
+ * version refuses to start. A store without log records is small, so it is converted back to the old layout on close,
+ * and older versions can still open it.
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -29,10 +29,10 @@ const MARK_KEY = Buffer.from('mark');
 const MARK_BYTES = 13 + GENERATION_BYTES;
 const JOURNALS = ['journal.0', 'journal.1'];
 
-/** The identity of a slave, and the head of a coordination server's journal. */
+/** The keys of a slave's identity record, and of the head record of a coordination server's journal. */
 const SIGNPOSTS = ['i', 'm'].map((name) => Buffer.from(name));
 
-/** Every key is between these. */
+/** Bounds that enclose all keys. */
 const LOWEST = Buffer.from([0]);
 const HIGHEST = Buffer.alloc(9, 0xff);
 
@@ -49,7 +49,8 @@ export class EarlierLayout implements EarlierRecords {
   records(): Records | undefined {
     const { data, meta } = this.#lmdb.earlier;
     const layout = meta.get(LAYOUT_KEY);
-    // Unlike a signpost, the layout record has no checksum, so the two are compared. A later layout changes both.
+    // The layout record has no checksum, so verify it against the signposts, which do. A newer layout would change
+    // both.
     const isSignposted = SIGNPOSTS.some((key) => data.get(key)?.equals(seal({ format: LAYOUT })));
     if (isSignposted && layout?.toString() !== `${LAYOUT}`)
       throw new StoreFailure('the record that names the layout of data.mdb is damaged');
@@ -84,7 +85,7 @@ export class EarlierLayout implements EarlierRecords {
     return JOURNALS.some((name) => existsSync(join(this.#dir, name)));
   }
 
-  /** The opposite of `leave`. All records must still be in memory. */
+  /** Undoes `leave`: restores the old layout. All records must still be in memory. */
   writeBack(records: Records): void {
     const { data, meta } = this.#lmdb.earlier;
     this.#lmdb.writeNow(() => {
@@ -135,7 +136,7 @@ export class EarlierLayout implements EarlierRecords {
     return existsSync(path) ? readFileSync(path) : Buffer.alloc(0);
   }
 
-  /** Up to which commit of the journal the tree has everything. */
+  /** Reads the *mark*: the record that says which journal commits are already applied to the LMDB tree. */
   #mark():
     { readonly generation: Buffer; readonly applied: number; readonly isFlushed: boolean } | undefined {
     const bytes = this.#lmdb.earlier.meta.get(MARK_KEY);
@@ -146,7 +147,7 @@ export class EarlierLayout implements EarlierRecords {
   }
 }
 
-/** The mark of a tree that has everything. */
+/** A mark which says that there are no journal commits to replay. */
 function emptyJournal(): Buffer {
   const bytes = Buffer.alloc(MARK_BYTES);
   bytes[4] = 1;

@@ -2,7 +2,8 @@
  * Keeps the process from exiting during a transaction of the worker thread. Node stops a worker wherever it is, and
  * LMDB's cleanup then waits for ever for the lock that the worker itself holds (`cleanupStrayTxns`).
  *
- * Each side sets its own cell before it reads the other's, so at least one of them sees the other.
+ * Each thread sets its own flag in `cells` before it reads the other thread's, so at least one of them sees both flags
+ * set.
  */
 const WRITING = 0;
 const EXITING = 1;
@@ -17,7 +18,7 @@ export class Exiting extends Error {
 export class ExitGuard {
   readonly cells: Int32Array;
 
-  /** The worker passes the cells of the main thread. */
+  /** The main thread allocates the shared flags. The worker passes in the main thread's `cells`. */
   constructor(cells: Int32Array = new Int32Array(new SharedArrayBuffer(8))) {
     this.cells = cells;
   }

@@ -1,7 +1,8 @@
 /**
- * The thread that runs a store's jobs (`job-worker.ts`). It is started before the first job.
+ * The main thread's handle on the worker that runs a store's jobs, such as checkpoints (`job-worker.ts`). The worker is
+ * started before the first job. Each batch of jobs takes two round trips:
  *
- *     read: the plans go there ─► their results, and what was read ─► write: one transaction ─► what was written
+ *     read: send the plans ─► results, and the keys read ─► write: one transaction ─► the keys written
  */
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
@@ -30,7 +31,7 @@ export interface JobWorkerData {
   /** The file descriptor of `data.mdb`. */
   readonly fd: number;
   readonly guard: Int32Array;
-  /** The cells of `common/progress.ts`. */
+  /** Shared memory in which the worker reports its progress (`common/progress.ts`). */
   readonly progress: Uint32Array;
 }
 
@@ -68,8 +69,8 @@ export class JobThread implements JobRunner {
   }
 
   /**
-   * Returns whether the thread runs. It is not started if an upgrade has replaced its program, which may expect other
-   * plans.
+   * Starts the thread if needed, and returns whether it runs. It is not started if an upgrade has replaced its script
+   * on disk, since the new script may expect a different job format.
    */
   start(): boolean {
     if (this.#worker !== undefined) return true;
@@ -125,8 +126,8 @@ export class JobThread implements JobRunner {
       progress: this.#progress,
     };
     const worker = startPrompt(() => new Worker(this.#program, { name: 'checkpoints', workerData }));
-    // The thread's end says nothing about the data. So it is a `Bug`, not a store failure, which would give the data
-    // up.
+    // The thread's exit does not imply damaged data. So report a `Bug`, not a store failure, which would abandon the
+    // data.
     const end = (why: string): void =>
       this.#onEnd((this.#end ??= new Bug(`the checkpoint thread has ended: ${why}`)));
     worker.on('message', (answer: JobAnswer | JobFailure) => this.#onAnswer(answer));

@@ -1,4 +1,7 @@
-/** The other end of `job-thread.ts`. It shares the LMDB environment that the main thread has opened, and writes only when asked. */
+/**
+ * The worker thread behind `job-thread.ts`, which runs checkpoints. It shares the main thread's LMDB environment, and
+ * writes only on request.
+ */
 import { parentPort, workerData } from 'node:worker_threads';
 
 import { open } from 'lmdb';
@@ -36,7 +39,7 @@ function openJobs({ dir, fd, guard: cells }: JobWorkerData, program: JobProgram)
     mayRefuseMemory,
     get(key) {
       const found = tree.getBinaryFast(key);
-      // The library's buffer is longer than its `length` says.
+      // The library reuses one large buffer and overrides its `length`, so make a view of the right size.
       return found && Buffer.from(found.buffer, found.byteOffset, found.length);
     },
     endRead: () => root.resetReadTxn(),
@@ -58,7 +61,10 @@ function openJobs({ dir, fd, guard: cells }: JobWorkerData, program: JobProgram)
   };
 }
 
-/** Only damage and what LMDB reports say something about the store. Anything else ends the thread. */
+/**
+ * Converts damage and LMDB errors into a reply. Other errors are not about the store, and are rethrown to end the
+ * thread.
+ */
 function failureOf(error: unknown): JobFailure {
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   const isDamage = error instanceof BrokenStore;
@@ -81,7 +87,7 @@ export function runJobs(program: JobProgram): void {
       const answer = message.kind === 'read' ? jobs.read(message.plans, message) : jobs.write();
       port.postMessage(answer, [answer.heads.buffer as ArrayBuffer, ...(answer.garbage ?? [])]);
     } catch (error) {
-      // Opening can fail for lack of descriptors or memory, which says nothing about the store.
+      // Opening can fail for lack of descriptors or memory. That is not a store failure, so just end the thread.
       if (jobs === undefined && !(error instanceof BrokenStore)) throw error;
       port.postMessage(failureOf(error));
     }

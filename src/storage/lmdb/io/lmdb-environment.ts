@@ -1,21 +1,22 @@
 /**
- * An LMDB environment: a tree for a slave's tables, and what earlier versions have written (`earlier-layout.ts`).
+ * An LMDB environment with one tree for a slave's tables, and two legacy trees of earlier versions
+ * (`earlier-layout.ts`).
  *
- * Every transaction is written and synced before it counts as done, first its pages and then its root.
+ * Every transaction is written and synced before it counts as done: first its data pages, then its meta page (the
+ * *root*).
  *
- * The promise of a write means "on disk", although the README of the library says "committed": with each flush delayed by
- * 200 ms, it resolved after these 200 ms. `test/system/parts/durability.test.ts` keeps an eye on that. Other modes are
- * faster and not safe:
+ * The library's write promise resolves only after the flush, although its README promises only "committed". This was
+ * measured by delaying each flush by 200 ms. Other modes are faster, but unsafe:
  *
  *     noSync              a power failure may spoil the whole file, not only its end
  *     noMetaSync          the last transaction may be undone, though it was reported as durable
  *     overlappingSync     after a crash, the kernel's boot id decides which root counts
  *
- * If a transaction finds no space, LMDB gives it up: a new one writes all its pages again. What it changes can be read a
- * moment before its root is on disk. Until then, the log has it, too.
+ * On a full disk LMDB aborts the transaction, and the retry writes all its pages again. A transaction's changes become
+ * readable just before its root is on disk. That is safe, since the write-ahead log still holds them.
  *
- * Only one process may use a directory. LMDB has a table of its readers in a file, which it protects with locks of the
- * kernel. So an entry of another process means that this process is alive; it disappears even after a kill -9.
+ * Only one process may use a directory. Other processes are detected in LMDB's reader table. Its entries are backed by
+ * kernel locks, so an entry of another process proves that the process is alive, and is cleared even after a kill -9.
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -42,14 +43,15 @@ import { checkBeforeOpening } from './lmdb-opening.ts';
 import { LmdbTurns } from './lmdb-turns.ts';
 
 /**
- * In a container the data soon outgrows the page cache. What the kernel reads ahead for one key then drives out what is needed for
- * the next, and the main loop stands still in page faults.
+ * Disables read-ahead under a container's memory limit, where the data soon outgrows the page cache. Pages read ahead
+ * for one key would evict those needed for the next, and page faults would stall the event loop.
  */
 const READ_AHEAD = { noReadAhead: hasMemoryLimit };
 
 /**
- * If the library keeps its list of free pages between transactions, it rewrites only the part that it takes for changed, and misses
- * some (`mdb_ovpage_free`). Then `mdb_freelist_save` aborts. A list that is read again is written whole.
+ * Works around a bug in the library. If it caches the free list between transactions, it rewrites only the part that it
+ * believes has changed, and misses changes by `mdb_ovpage_free`. Then `mdb_freelist_save` aborts. Without the cache,
+ * the list is reloaded and written in full.
  */
 export const FREE_LIST = { maxFreeSpaceToRetain: 0 };
 
@@ -65,7 +67,10 @@ const MAP_SPARE_BYTES = 128 << 20;
 export const DATA = { keyEncoding: 'binary', encoding: 'binary' } as const;
 const LOWEST_KEY = Buffer.from([0]);
 
-/** Where the address space is limited, a map that cannot grow ends the process with SIGSEGV. So it gets its final size at once. */
+/**
+ * Gives the map its final size up front. With a limited address space, a failed attempt to grow the map would cause a
+ * SIGSEGV.
+ */
 function fixedMap(dir: string, bytesMax: number | undefined): { readonly mapSize?: number } {
   if (bytesMax === undefined) return {};
   const fileBytes = statSync(join(dir, 'data.mdb'), { throwIfNoEntry: false })?.size ?? 0;
@@ -73,8 +78,9 @@ function fixedMap(dir: string, bytesMax: number | undefined): { readonly mapSize
 }
 
 /**
- * `noMemInit` stays off, or pages would carry old memory to the disk. `noSync`, `mapAsync` and `useWritemap` stay off,
- * because each of them can lose or damage what was reported as durable. `noMetaSync` leaves the roots to `LmdbRoots`.
+ * `noMemInit` stays off, or uninitialised memory would be written to disk. `noSync`, `mapAsync` and `useWritemap` stay
+ * off, because each can lose or damage data that was reported as durable. `noMetaSync` is safe here, because
+ * `LmdbRoots` syncs the meta pages.
  */
 export const environmentOptions = (dir: string): RootDatabaseOptionsWithPath => ({
   path: dir,
@@ -105,7 +111,7 @@ export class LmdbTree implements MappedTree {
     // The library reuses this buffer for the next read, and the buffer is longer than its `length` says.
     if (found.length <= SLICE_BYTES)
       return Buffer.from(Uint8Array.prototype.subarray.call(found, 0, found.length));
-    // A long value may be a view of the map, whose pages come from the disk while it is copied.
+    // A long value may point into the map, so copying it may fault pages in from disk. Copy it in slices.
     return copyOfPart(Buffer.from(found.buffer, found.byteOffset, found.length), 0, found.length);
   }
 
@@ -113,7 +119,10 @@ export class LmdbTree implements MappedTree {
     return entriesOf(this.#db.getRange({ start: startOf(from), end: to }));
   }
 
-  /** Keeps a transaction open until it is closed. All other reads then share another one. */
+  /**
+   * Opens a snapshot, which holds a read transaction until it is closed. Other reads use a separate transaction
+   * meanwhile.
+   */
   view(): LmdbView {
     const transaction = this.#db.useReadTransaction();
     return {
@@ -151,7 +160,7 @@ export class LmdbTree implements MappedTree {
     }
   }
 
-  // The promises of these two calls are ignored, because the whole transaction has one.
+  // `put` and `remove` ignore their promises, because the enclosing transaction's promise is awaited instead.
 
   put(key: Buffer, value: Buffer): void {
     void this.#db.put(key, value);
@@ -170,12 +179,12 @@ export interface MapLimit {
 export class LmdbEnvironment {
   /** The slave's tables. */
   readonly tables: LmdbTree;
-  /** What earlier versions kept in other trees. */
+  /** The legacy trees, in which earlier versions kept their records. */
   readonly earlier: { readonly data: LmdbTree; readonly meta: LmdbTree };
   readonly file: LmdbFile;
-  /** What was wrong with the tables or the free list at the start. Then no transaction may run. */
+  /** The damage found in the tables or the free list at startup, if any. If set, no write transaction may run. */
   readonly damage: string | undefined;
-  /** Whether the start has not read the tables. */
+  /** Whether the check of the tables was skipped at startup, to be done in the background. */
   readonly isUnchecked: boolean;
   readonly #root: RootDatabase<Buffer, Buffer>;
   readonly #roots: LmdbRoots;
@@ -229,7 +238,7 @@ export class LmdbEnvironment {
     await this.#root.close();
   }
 
-  /** Why LMDB refuses everything, if it does. */
+  /** The error that put LMDB into its fatal state (`MDB_PANIC`), if any. */
   end(): Promise<StoreFailure | undefined> {
     return this.#turns.end();
   }

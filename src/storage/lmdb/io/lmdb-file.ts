@@ -1,8 +1,9 @@
 /**
- * LMDB's file, read by system calls and not through its map (I12). So damage gives a `BrokenStore`, and never a signal.
+ * Reads LMDB's file with system calls instead of its memory map, so that damage throws `BrokenStore` rather than
+ * crashing the process (I12).
  *
- * An `LmdbFile` reads the version that the last finished transaction has left. The next transaction overwrites none of
- * its pages, so no read transaction is needed, provided that `refresh` is called between any two.
+ * An `LmdbFile` reads the version left by the last finished transaction. The next transaction overwrites none of that
+ * version's pages, so no read transaction is needed, provided that `refresh` is called after every transaction.
  */
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +19,7 @@ import { TreeReader, type UnreadRecord, valueOf, type Version } from '../tree-re
 
 export const TREE_NAMES = ['tables', 'data', 'meta'] as const;
 
-/** A longer free list is checked only at the start, since clients would wait for it. */
+/** A free list with more pages than this is checked only at startup, since the check would block clients. */
 const FREE_LIST_PAGES_MAX = 64;
 /** The limits for only checksumming the free list, which is quicker than checking it. */
 const SUMMED_PAGES_MAX = 1_024;
@@ -38,8 +39,8 @@ export class LmdbFile implements CheckedFile {
   #freeList: { readonly transaction: number; readonly checksum: number } | undefined;
 
   /**
-   * `shared`: a descriptor that another thread owns and closes. `meta`: selects an earlier version, which that thread
-   * holds.
+   * `shared` is a file descriptor that another thread owns and closes. `meta` selects an earlier version of the file,
+   * which that thread must keep pinned with a read transaction.
    */
   constructor(dir: string, shared?: number, meta?: Meta) {
     this.#path = join(dir, 'data.mdb');
@@ -84,12 +85,12 @@ export class LmdbFile implements CheckedFile {
     this.#current = this.#readCurrent();
   }
 
-  /** Whether somebody has written since the last `refresh`. */
+  /** Whether a transaction has committed since the last `refresh`. */
   get isOutdated(): boolean {
     return readMeta(this.#current.read).transaction !== this.transaction;
   }
 
-  /** Checks all that LMDB reads when it opens the file. The check can go on with `checkTables`. */
+  /** Checks the pages that LMDB reads when it opens the file. Pass the result to `checkTables` to check the rest. */
   checkRoots(): FileCheck {
     const check = new FileCheck(this.#current, fstatSync(this.fd).size);
     const trees = check.namedTrees();
@@ -104,8 +105,8 @@ export class LmdbFile implements CheckedFile {
   }
 
   /**
-   * The first call after a transaction notes the checksum of the free list, and later ones compare it. LMDB believes that list, and
-   * on a damaged one it overwrites records, or never ends.
+   * Detects corruption of the free list. The first call after a transaction records the list's checksum, and later
+   * calls compare it. LMDB trusts the list, so a damaged list makes it overwrite records or loop forever.
    */
   guardFreeList(): void {
     const { meta, fileBytes } = this.#current;
@@ -144,7 +145,7 @@ export class LmdbFile implements CheckedFile {
     const version = { read, meta: meta ?? readMeta(read) };
     const { size: fileBytes } = fstatSync(this.fd);
     const trees = new FileCheck(version, fileBytes).namedTrees();
-    // A new file gets its trees one by one, and a later version may have more.
+    // Tolerate fewer trees, since a new file gets them one by one, and extra trees, which a later version may add.
     if (trees.size >= TREE_NAMES.length && !TREE_NAMES.every((name) => trees.has(name)))
       throw damage('it has a tree with a wrong name');
     return {
@@ -170,7 +171,7 @@ export class LmdbFile implements CheckedFile {
     try {
       return readSync(this.fd, into, 0, Math.min(into.length, SLICE_BYTES), position);
     } catch (error) {
-      // A bad sector, or a file system that has checksums of its own.
+      // EIO means a bad sector, or a checksum failure in the file system.
       if (codeOf(error) === 'EIO') throw damage(`byte ${position} cannot be read (EIO)`);
       throw error;
     }

@@ -47,8 +47,8 @@ export function checkDirectory(dir: string): void {
 }
 
 /**
- * Whether the power failed while LMDB created the file. Nothing was stored then, since the log is begun only
- * afterwards.
+ * Whether the file looks as if the power failed while LMDB was creating it. Such a store holds no data, since the
+ * write-ahead log is created afterwards.
  */
 function isUnborn(fd: number, size: number): boolean {
   const first = headerAt(fd, 0);

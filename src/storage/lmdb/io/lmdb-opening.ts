@@ -1,4 +1,7 @@
-/** Checks LMDB's file before LMDB maps it, so that no start ends with a signal (I12). Large tables are left for later (I16). */
+/**
+ * Checks LMDB's file before LMDB maps it, so that damage cannot crash the process at startup (I12). Large tables are
+ * checked later, in the background (I16).
+ */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 

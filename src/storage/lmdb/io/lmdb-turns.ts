@@ -1,9 +1,8 @@
 /**
- * Serialises LMDB's transactions. Each ends when its root is on disk.
+ * Serialises LMDB's transactions. A transaction is finished when its meta page (the root) is on disk.
  *
- * A transaction that finds no space is repeated later. But if LMDB cannot write the root itself, it refuses everything
- * from then on, also reads, until the process ends (`MDB_PANIC`). All later transactions then fail with the error of
- * that write.
+ * A transaction that hits a full disk is retried later. But if writing the root fails, LMDB rejects all operations,
+ * even reads, until the process exits (`MDB_PANIC`). All later transactions then fail with the error of that write.
  */
 import type { StoreFailure } from '../../../common/store/ordered-store.ts';
 import type { FullDisk } from '../../full-disk.ts';
@@ -19,14 +18,14 @@ export class LmdbTurns {
   #last: Promise<unknown> = Promise.resolve();
   #end: StoreFailure | undefined;
 
-  /** `isRefused`: whether LMDB refuses everything. */
+  /** `isRefused` tests whether LMDB has panicked. */
   constructor(roots: LmdbRoots, disk: FullDisk, isRefused: () => boolean) {
     this.#roots = roots;
     this.#disk = disk;
     this.#isRefused = isRefused;
   }
 
-  /** Ends when the transaction is on disk, which may be when a full disk has space again. */
+  /** Runs a transaction after all earlier ones, and returns when it is on disk. On a full disk, waits for space. */
   take<Result>(transact: () => Promise<Result>): Task<Result> {
     const turn = (): Promise<Result> => {
       const now = this.#last.then(() => this.#carryOut(transact));
@@ -40,7 +39,7 @@ export class LmdbTurns {
     return this.#disk.attempt(() => awaited(turn));
   }
 
-  /** Why LMDB refuses everything, if it does. Waits for the last transaction, whose error may be the reason. */
+  /** The error that made LMDB panic, if any. Waits for the last transaction first, which may be the cause. */
   async end(): Promise<StoreFailure | undefined> {
     await this.#last;
     return this.#end;

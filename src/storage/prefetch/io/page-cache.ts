@@ -1,8 +1,8 @@
 /**
- * Asks Linux whether a part of a file is in the page cache, and has it read there without waiting. No thread is needed, so as many
- * reads are under way as the disk takes.
+ * Tests whether part of a file is in Linux's page cache (`mincore`), and prefetches it asynchronously (`madvise`). No
+ * threads are needed, so only the disk limits the number of concurrent reads.
  *
- * `mincore` wants a mapping. Ours allows no access, and may reach beyond the end of the file.
+ * `mincore` needs a mapping. Ours allows no access, and may extend beyond the end of the file.
  */
 import { type Call, type Koffi, native } from '../../../common/io/native.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -16,14 +16,16 @@ const MAPPED_BYTES_MIN = 2 ** 30;
 /** Only this many pages at the start of an extent are checked and requested. The rest is read sequentially. */
 const PAGES_MAX = 2_048;
 
-/** One `madvise` starts only as much as the device takes at once, which is usually 128 KiB or more. */
+/**
+ * The size of one `madvise`. A single call reads at most the device's request size, which is usually 128 KiB or more.
+ */
 const REQUEST_BYTES = 128 << 10;
 
 type Calls = Record<'mmap' | 'munmap' | 'mincore' | 'madvise' | 'getpagesize', Call>;
 
 function callsOf(koffi: Koffi): Calls {
   const library = koffi.load('');
-  const declared = (definition: string): Call => library.func(definition) as Call; // The type is as declared.
+  const declared = (definition: string): Call => library.func(definition) as Call; // Matches the C declaration.
   return {
     mmap: declared('intptr_t mmap(intptr_t, size_t, int, int, int, int64_t)'),
     munmap: declared('int munmap(intptr_t, size_t)'),
@@ -40,7 +42,7 @@ export class PageCache {
   readonly #flags = new Uint8Array(PAGES_MAX);
   #mapped = { address: 0, bytes: 0 };
 
-  /** Undefined where the system cannot be asked. */
+  /** Returns undefined if native system calls are unavailable. */
   static of(fd: number): PageCache | undefined {
     const koffi = native();
     return koffi && new PageCache(callsOf(koffi), fd);
@@ -53,7 +55,7 @@ export class PageCache {
   }
 
   /**
-   * Whether some of these bytes are not in the page cache. If so, they are requested. False if the system does not say.
+   * Whether some of these bytes are not in the page cache. If so, they are prefetched. False if a system call fails.
    */
   isAwaited(position: number, length: number): boolean {
     const pageBytes = this.#pageBytes;
@@ -66,7 +68,10 @@ export class PageCache {
     return first >= 0 && this.#request(address + first * pageBytes, address + pages * pageBytes);
   }
 
-  /** Pages that are on their way are not read again. Returns whether the system has taken the request. */
+  /**
+   * Prefetches an address range, and returns whether the kernel accepted the request. Pages already being read are not
+   * read twice.
+   */
   #request(from: number, to: number): boolean {
     for (let at = from; at < to; at += REQUEST_BYTES) {
       if (this.#calls.madvise(at, Math.min(REQUEST_BYTES, to - at), MADV_WILLNEED) !== 0) return false;

@@ -1,4 +1,6 @@
-/** What Linux tells the prefetcher about a file and about this process. */
+/**
+ * Implements the prefetcher's `Paging` on Linux: access to a file's page cache, and this process's count of disk reads.
+ */
 import { readSync, statfsSync } from 'node:fs';
 
 import { now } from '../../../common/io/clock.ts';
@@ -21,7 +23,7 @@ export const pagingOf = (fd: number): Paging => ({
   },
 });
 
-/** Where the address space is limited, there is no room for a second map of the file. */
+/** Prefetching is disabled on ZFS, and where a limited address space has no room for a second map of the file. */
 function cacheOf(fd: number): CachedFile | undefined {
   if (isOnZfs(fd) || mapBytesMax() !== undefined) return NEVER_AWAITED;
   const cache = PageCache.of(fd);
@@ -29,7 +31,7 @@ function cacheOf(fd: number): CachedFile | undefined {
     try {
       readSync(fd, Buffer.allocUnsafe(length), 0, length, position);
     } catch {
-      // Only the time counts here. The command that needs the page meets the error, and reports it.
+      // This read only measures latency. The command that needs the page will hit the same error, and report it.
     }
   };
   return cache && new HeededCache(cache, { now, read });

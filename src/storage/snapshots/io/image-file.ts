@@ -30,7 +30,10 @@ const NAME = 'before-images';
 /** The file descriptors that are needed: up to four for LMDB, and one for us. */
 const DESCRIPTORS = 5;
 
-/** If LMDB cannot open a file, its library ends the process with a segmentation fault. */
+/**
+ * Throws if space or file descriptors are lacking. Checked in advance, since the LMDB library segfaults if it cannot
+ * open a file.
+ */
 function checkCanOpen(dir: string, path: string): void {
   checkSpace(dir);
   const descriptors: number[] = [];
@@ -63,7 +66,10 @@ function unsealed(key: Buffer, bytes: Buffer): StoredRecord {
 
 export class ImageFile implements Images {
   readonly #db: RootDatabase<Buffer, Buffer>;
-  /** Whoever closes the last descriptor waits until the file's blocks are freed. That must not be the main thread. */
+  /**
+   * An extra descriptor, closed last and asynchronously. The last close of an unlinked file blocks until its space is
+   * freed, which must not stall the main thread.
+   */
   readonly #lastFd: number;
   readonly #index = new KeyIndex(randomBytes(FACTOR_BYTES), scaledToMemory(INDEX_BYTES_MAX));
 
@@ -104,13 +110,16 @@ export class ImageFile implements Images {
       this.#db.getRange({ start, end: to }).map(({ key, value }) => unsealed(key, value)),
       limit,
     );
-    // A damaged key that hides a part of the range stands right before or behind what was found.
+    // Verify the keys just before and after the result. A damaged key that hides part of the range would be among them.
     for (const key of this.#db.getKeys({ start, reverse: true, limit: 2 })) this.#checkKey(key);
     for (const key of this.#db.getKeys({ start, offset: images.length, limit: 1 })) this.#checkKey(key);
     return images;
   }
 
-  /** An image may be large, so it is read only if the index does not know it: it is being added, or is damaged. */
+  /**
+   * Verifies a key's checksum, unless the key is in the index (images can be large). A key missing from the index is
+   * either being added, or damaged.
+   */
   #checkKey(key: Buffer): void {
     if (this.#index.isDropped || !this.has(key)) this.#read(key);
   }
