@@ -1,7 +1,7 @@
 /**
  * Reads a base backup: all records, in parts that are read at different moments. Replaying the log from before the
- * first part makes them consistent, as for a learner (A4). So no snapshot is needed, and reading continues at the next
- * owner after a failover.
+ * first part makes them consistent, just as when a new replica is built (A4). So no snapshot is needed, and after a
+ * failover reading continues at the partition's new owner.
  */
 import type { Question } from '../common/message/archive.ts';
 import { entriesIn } from './entries.ts';
@@ -12,16 +12,16 @@ import type { Track } from './objects.ts';
 export class BaseReader {
   /** Where the base backup's log begins in each partition. */
   readonly tracks: readonly Track[];
-  /** For each partition, the latest entry at which a part was read. */
+  /** For each partition, the log sequence number as of which its newest part was read. */
   readonly highest: number[];
   /** The partition being read. */
   partition = 0;
   readonly #follower: Follower;
   #after: string | undefined;
-  /** When the last part came. */
+  /** When the last part arrived. */
   #readAt = 0;
 
-  /** Must be constructed right after a segment is cut. */
+  /** Must be constructed right after a log segment is closed (`Follower.cut`). */
   constructor(follower: Follower) {
     this.#follower = follower;
     this.tracks = [...follower.tracks];
@@ -36,7 +36,8 @@ export class BaseReader {
   get usableAt(): number | undefined {
     const { tracks } = this.#follower;
     if (!this.isRead || tracks.some(({ seq }, at) => seq < (this.highest[at] ?? 0))) return undefined;
-    // A forfeit after a part was read shows only in the answer to a later request.
+    // Wait for a log reply from after the last part. Only that would reveal that a lost partition was reset to empty
+    // (forfeited) in between.
     if (tracks.some(({ complete }) => complete < this.#readAt)) return undefined;
     return tracks.reduce((latest, { time }) => Math.max(latest, time), this.#readAt);
   }

@@ -1,4 +1,7 @@
-/** What an archive can restore, and from which objects. It goes by their names alone, and does not know whether they are intact. */
+/**
+ * Works out which times an archive can restore, and from which objects. It uses only the objects' names, and does not
+ * check that they are intact.
+ */
 import { NO_PARENT, type Segment, SegmentTree } from './segment-tree.ts';
 
 export interface Base {
@@ -10,7 +13,7 @@ export interface Base {
   readonly parts: number;
 }
 
-/** The parts of a base backup that are there, whether or not it was finished. */
+/** The parts of a base backup that exist in the bucket, whether or not the backup was finished. */
 export interface Parts {
   readonly begunAt: number;
   readonly id: number;
@@ -22,7 +25,7 @@ export interface Interval {
   readonly to: number;
 }
 
-/** A base backup that lacks nothing, and the times that it can restore. */
+/** A base backup with all its parts, and the period that it can restore. */
 export interface Usable extends Interval {
   readonly base: Base;
   readonly parts: Parts;
@@ -30,14 +33,17 @@ export interface Usable extends Interval {
   readonly first: number;
 }
 
-/** Unless a partition is unavailable, a segment is complete up to shortly before its end. */
+/**
+ * The normal maximum gap between a segment's `complete` time and its `cutAt` time. The gap is larger only while a
+ * partition is unavailable.
+ */
 const LAG_MS_MAX = 2_000;
 
 export class Catalog {
   readonly segments = new SegmentTree();
   readonly bases: Base[] = [];
   readonly parts = new Map<number, Parts>();
-  /** How many objects are in a storage class that cannot be read at once, and one such class. */
+  /** The number of objects in cold storage, such as Glacier, and one of their storage classes. */
   cold: { readonly count: number; readonly storageClass: string } | undefined;
 
   get isEmpty(): boolean {
@@ -77,12 +83,12 @@ export class Catalog {
     return merged;
   }
 
-  /** Whether segments go on well beyond the latest time that can be restored. */
+  /** Whether the log continues well beyond `end`, the latest restorable time. */
   endsEarly(end: number): boolean {
     return [...this.segments.leaves].some((leaf) => this.segments.at(leaf).cutAt > end + LAG_MS_MAX);
   }
 
-  /** The log that a base backup needs for this time. */
+  /** The segments to replay on top of a base backup to reach the time `at`. */
   logOf({ first }: Usable, at: number): readonly Segment[] {
     const path: Segment[] = [];
     for (const index of this.segments.pathFrom(first)) {
@@ -102,7 +108,7 @@ export class Catalog {
     return undefined;
   }
 
-  /** The segments that are needed and not there, each with a time shortly after its end. */
+  /** The segments that are needed but missing. `before` is a time shortly after the missing segment's end. */
   missingSegments(): readonly { readonly id: number; readonly before: number }[] {
     const usable = this.usable();
     const oldest = Math.min(...this.bases.map(({ id, usableAt }) => this.parts.get(id)?.begunAt ?? usableAt));
@@ -111,7 +117,7 @@ export class Catalog {
     const found = new Map<number, number>();
     for (const [index, parent] of this.segments.roots) {
       const { cutAt, id } = this.segments.at(index);
-      // Retention deletes what came before a base backup.
+      // A parent that predates a base backup is not missing: retention has deleted it.
       const isPruned = cutAt < oldest || this.bases.some(({ first }) => first === id);
       if (parent !== NO_PARENT && !isPruned && !isCovered(cutAt)) found.set(parent, cutAt);
     }

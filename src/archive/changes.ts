@@ -1,4 +1,6 @@
-/** How many keys were written and deleted in each second, so that the moment of a mistake can be found. */
+/**
+ * Counts the keys written and deleted in each second, so that an operator can find when an accidental change happened.
+ */
 import { DATABASES_MAX, SWAPS } from '../common/ids.ts';
 import { DatabaseMap, UNSWAPPED } from '../redis/keyspace/database-map.ts';
 import { EffectReader, type Entry, isFlush } from '../slave/log/entry.ts';
@@ -21,12 +23,12 @@ export interface Row {
   swaps: number;
 }
 
-/** A segment, and the times for which it counts. */
+/** A segment, and the period for which its entries are counted. */
 export type Counted = readonly [Segment, Interval];
 
 /**
- * The segments that cover a period. Two archivers store the same entries, so each time is taken from only the latest
- * branch that has it.
+ * The segments that cover a period. Concurrent archivers store the same entries in separate branches, so each moment is
+ * counted only from the newest branch that covers it.
  */
 export function segmentsWithin(tree: SegmentTree, { from, to }: Interval): readonly Counted[] {
   const found: Counted[] = [];
@@ -37,7 +39,7 @@ export function segmentsWithin(tree: SegmentTree, { from, to }: Interval): reado
       const segment = tree.at(index);
       const parent = tree.parentOf(index);
       if (segment.cutAt <= from) break;
-      // A segment's entries are later than the time up to which its parent is complete.
+      // A segment has only entries after its parent's `complete` time.
       const begin = parent?.complete ?? segment.complete;
       if (begin < within.to) found.push([segment, within]);
       end = Math.min(end, begin);
@@ -51,7 +53,10 @@ const emptyRow = (at: number): Row => ({ at, written: 0, deleted: 0, flushed: 0,
 
 export class Changes {
   readonly #rows = new Map<number, Row>();
-  /** The latest database map in the log. Only a cluster with a single partition has such a map. */
+  /**
+   * The latest mapping of database numbers in the log, as changed by SWAPDB and FLUSHDB. Only a cluster with a single
+   * partition has one.
+   */
   #map = UNSWAPPED;
 
   get rows(): readonly Row[] {
@@ -64,7 +69,7 @@ export class Changes {
       let time = 0;
       for (const entry of entriesIn(bytes)) {
         time = Math.max(time, timeOfEntry(entry, frame));
-        // Entries before `from` are counted into a throwaway row, since they may have discarded a database.
+        // Entries before `from` may change the database map, so they are processed too, but into a throwaway row.
         if (time <= to) this.#count(time > from ? this.#rowOf(time) : emptyRow(0), entry);
       }
     }

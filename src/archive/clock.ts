@@ -1,7 +1,7 @@
 /**
- * The archiver's time: the median of its own wall clock and those of the slaves. So one wrong clock, wherever it is,
- * misdates no entry (A5). If most clocks go back, the archiver's time does not, since a time that was declared complete
- * must stay so. Instead it runs at half speed until the clocks have caught up.
+ * The archiver's clock: the median of its own wall clock and those of the slaves. So a single wrong clock cannot
+ * misdate a log entry (A5). This clock never goes back, since no entry may be dated within a period that is already
+ * archived as complete. If most wall clocks jump back, it runs at half speed until they have caught up.
  */
 
 /** How long a reading of a slave's clock counts towards the median. */
@@ -47,14 +47,15 @@ export class ArchiveClock {
     return this.timeAt(reading) - this.#medianAt(reading);
   }
 
-  /** A slave has read its wall clock between these two readings. */
+  /** Records a slave's wall clock, which the slave read between our request (`asked`) and its reply (`heard`). */
   hear(slave: string, wall: number, asked: Reading, heard: Reading): void {
     const at = heard.monotonic;
     this.#slaves.set(slave, { min: wall - at, max: wall - asked.monotonic, at });
     for (const [name, bounds] of this.#slaves) if (at - bounds.at > HEARD_MS) this.#slaves.delete(name);
     const own = heard.wall - at;
     const votes = Array.from(this.#slaves.values(), ({ min, max }) => clamped(own, min, max));
-    // The previous offset breaks a tie. Before there is one, the slaves' clocks decide.
+    // With an even number of clocks, the previous offset breaks the tie. If there is no previous offset, our own clock
+    // is left out.
     if (votes.length % 2 === 0) votes.push(own);
     else if (this.#offset !== undefined) votes.push(own, this.#offset);
     this.#offset = votes.sort((a, b) => a - b)[votes.length >> 1];

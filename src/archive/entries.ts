@@ -1,9 +1,9 @@
-/** Reads log entries from bytes that a slave has sent or a bucket has kept. */
+/** Decodes log entries from a slave's reply or from an archived object. */
 import { decodeItems, type Entry } from '../slave/log/entry.ts';
 import { ArchiveError } from './error.ts';
 import type { Frame, Track } from './objects.ts';
 
-/** @throws ArchiveError unless all are whole entries. */
+/** @throws ArchiveError unless the bytes consist entirely of valid entries. */
 export function entriesIn(bytes: Buffer): readonly Entry[] {
   const items = decodeItems(bytes);
   const entries = items?.flatMap((item) => (item.kind === 'entry' ? item.entry : []));
@@ -12,7 +12,7 @@ export function entriesIn(bytes: Buffer): readonly Entry[] {
   return entries;
 }
 
-/** @throws ArchiveError unless the entry continues this log (A1). */
+/** @throws ArchiveError unless the entry directly follows the given position in the partition's log (A1). */
 export function checkNext(
   entry: Entry,
   partition: number,
@@ -24,7 +24,7 @@ export function checkNext(
   );
 }
 
-/** Each frame with its part of the payload. */
+/** Yields each frame (a run of one partition's entries) with its slice of the payload. */
 export function* framesIn<Sized extends Pick<Frame, 'bytes'>>(
   frames: readonly Sized[],
   payload: Buffer,

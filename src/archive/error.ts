@@ -1,7 +1,7 @@
 /** What is wrong with an archive, its bucket or its spool. The message is one line for the operator. */
 export class ArchiveError extends Error {
   override readonly name = 'ArchiveError';
-  /** `transient`: to try again may help. `final`: a running archiver must stop. */
+  /** `transient`: a retry may succeed. `final`: a running archiver must stop. `refused`: any other error. */
   readonly kind: 'transient' | 'refused' | 'final';
 
   constructor(message: string, kind: ArchiveError['kind'] = 'refused') {

@@ -1,14 +1,14 @@
 /**
- * Follows the logs of all partitions, as long as they have no gap.
+ * Tails the logs of all partitions, until one of them has a gap.
  *
- *     locating: each owner names the end of its log ──► following ──► a gap: nobody has a position, or a partition was forfeited
+ *     locating: each owner reports the end of its log ──► following ──► gap: entries are gone, or a partition was reset
  *
  * The follower builds requests and handles their answers, which may be late, repeated or missing. The caller decides
  * when to ask.
  *
  * Invariants
- *   1. Each entry that is taken continues the one before (A1).
- *   2. No entry is given a time up to which its partition was called complete (A2, A5).
+ *   1. Each accepted entry directly follows the previous entry of its partition (A1).
+ *   2. Once a partition's log is declared complete up to a time, all further entries are dated later (A2, A5).
  */
 import type {
   Answer,
@@ -31,12 +31,12 @@ export interface Exchange {
   readonly question: Question;
   readonly answer: Answer;
   readonly entries: Buffer;
-  /** The answer was made between these times. */
+  /** When the request was sent, and when its answer arrived. */
   readonly askedAt: number;
   readonly heardAt: number;
 }
 
-/** What has arrived since the previous cut. */
+/** The contents of one segment: everything received since the previous call of `cut`. */
 export interface Cut {
   readonly frames: readonly Frame[];
   readonly payload: readonly Buffer[];
@@ -56,7 +56,7 @@ export class Follower {
   gap: string | undefined;
   /** The size of the entries since the last cut. */
   bytes = 0;
-  /** The follower gets every entry after this time. */
+  /** When the starting positions were found. The follower receives every entry written after this time. */
   locatedAt = 0;
   readonly #tracks: Track[];
   #unlocated: number;
@@ -94,8 +94,8 @@ export class Follower {
   }
 
   /**
-   * Returns whether the slave has more.
-   * @throws ArchiveError if the entries make no sense. Then they are not taken.
+   * Handles a slave's answer, and returns whether the slave has more entries.
+   * @throws ArchiveError if the entries are invalid. They are then discarded.
    */
   onAnswer(exchange: Exchange): boolean {
     const { slave, question, answer, entries, heardAt } = exchange;
@@ -183,7 +183,10 @@ export class Follower {
 const isAt = ({ epoch, seq }: Track, position: LogPosition | undefined): boolean =>
   epoch === position?.epoch && seq === position.seq;
 
-/** Stamps are shifted no more than it takes to bring the partition's clock between question and answer. */
+/**
+ * Describes the entries in an answer. Their timestamps get the smallest shift that puts the partition's clock between
+ * the times of request and answer.
+ */
 function frameOf(
   { askedAt, heardAt }: Exchange,
   { partition, bytes, clock }: LogAnswer,

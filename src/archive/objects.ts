@@ -2,7 +2,7 @@
  * What the objects of an archive hold. Each has a head in JSON and a payload (`io/envelope.ts`), and a name (`io/names.ts`).
  *
  *     segment    the entries of all partitions since its parent, byte for byte (`slave/log/entry.ts`)
- *     part       records of a base backup, as entries that put them
+ *     part       some records of a base backup, encoded as log entries
  *     manifest   where the log of a base backup begins. It is written last (A8)
  *
  * Times are in milliseconds since 1970, by the archiver's clock (`clock.ts`).
@@ -17,20 +17,20 @@ import type { Interval } from './catalog.ts';
 export interface Track {
   readonly epoch: number;
   readonly seq: number;
-  /** The epoch of the partition's last forfeit or forced quorum, or 0. */
+  /** The epoch at which an operator last reset the partition (a forfeit) or forced a quorum; 0 if never. */
   readonly since: number;
   /** Every entry of this time or earlier is archived (A2). */
   readonly complete: number;
   /** The time of the last archived entry. */
   readonly time: number;
-  /** How far the partition's clock was ahead at `complete`. */
+  /** How far the partition's clock was ahead of its owner's wall clock at `complete`. */
   readonly aheadMs: number;
   readonly checksum?: Checksum | undefined;
   /** The partition's clock shift (`Frame.shiftMs`) at `complete`. */
   readonly shiftMs?: number | undefined;
 }
 
-/** Clocks that differ by less do not count as wrong. */
+/** The tolerated difference between clocks. */
 export const CLOCK_ERROR_MS_MAX = 2_000;
 
 export const spanning = (one: Interval | undefined, { from, to }: Interval): Interval => ({
@@ -38,7 +38,7 @@ export const spanning = (one: Interval | undefined, { from, to }: Interval): Int
   to: Math.max(to, one?.to ?? to),
 });
 
-/** The entries of one answer for one partition. */
+/** Describes a run of one partition's log entries that arrived in one reply. */
 export interface Frame {
   readonly partition: number;
   readonly bytes: number;
@@ -67,7 +67,7 @@ export interface SegmentHead extends Head {
   readonly tracks: readonly Track[];
   /** Present after a change of the settings, and repeated periodically. */
   readonly settings?: Settings | undefined;
-  /** Changes before `settings` that no segment could take yet, oldest first. */
+  /** Earlier changes of the settings that had to wait for this segment, oldest first. */
   readonly earlierSettings?: readonly Settings[] | undefined;
   /** A clock has jumped, so entries of this period may have wrong times. */
   readonly misdated?: Interval | undefined;
@@ -76,7 +76,7 @@ export interface SegmentHead extends Head {
 export interface Manifest extends Head {
   /** The partitions' positions before the base backup's first segment. */
   readonly tracks: readonly Track[];
-  /** For each partition, the latest entry at which a part was read (A4). */
+  /** For each partition, the log sequence number as of which its newest part was read (A4). */
   readonly highest: readonly number[];
   readonly settings: Settings;
 }

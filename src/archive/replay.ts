@@ -28,7 +28,8 @@ import type { StoreSnapshot, WritableTree } from '../storage/table-store.ts';
 export type Scratch = Pick<StoreSnapshot, 'get' | 'range'> & WritableTree;
 
 /**
- * The number of checksums remembered over all partitions, since an owner reports a checkpoint seconds after its entry.
+ * The number of recent checksums kept across all partitions. A history is needed because an owner reports its checksum
+ * for a log position several seconds later.
  */
 const CHECKSUMS_MAX = 1 << 19;
 
@@ -84,12 +85,15 @@ export class Replay {
     this.tables = this.#tables = manifest.tracks.map((track, partition) => new Table(partition, track));
   }
 
-  /** All parts come before the first segment. */
+  /** Loads a part of the base backup. All parts must be loaded before the first segment. */
   takePart(payload: Buffer): void {
     for (const entry of entriesIn(payload)) this.#apply(this.#tableOf(entry.partition), entry);
   }
 
-  /** Skips the entries that an earlier segment had. @throws ArchiveError if the rest do not continue the log. */
+  /**
+   * Replays a segment, skipping entries that an earlier segment had.
+   * @throws ArchiveError if the remaining entries do not continue the log.
+   */
   takeSegment(
     { frames, tracks, settings, earlierSettings = [], misdated }: SegmentHead,
     payload: Buffer,
@@ -102,7 +106,10 @@ export class Replay {
     this.isMisdated ||= misdated !== undefined && misdated.from < this.#at && this.#at <= misdated.to;
   }
 
-  /** @throws ArchiveError if a table may hold something of a later time. */
+  /**
+   * @throws ArchiveError if a partition's log was not replayed as far as its base backup's parts, so that it may hold
+   * data from after the target time.
+   */
   end(): void {
     const early = this.#tables.findIndex((table, partition) => !this.#isExact(partition, table));
     if (early >= 0) throw new ArchiveError(`the log of partition ${early} ends before its base backup does`);

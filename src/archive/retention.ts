@@ -2,14 +2,15 @@
  * Which objects an archive no longer needs (A10). The retention window ends at the latest time that can be restored,
  * not now.
  *
- * Retention keeps the newest base backup from before the window with all its log, and for each branch that reaches into
- * the window everything back to such a base backup. So nothing is deleted that a second archiver builds on.
+ * Retention keeps the newest base backup from before the window, with all its log. A second archiver's segments form a
+ * separate branch. Each branch that reaches into the window is kept back to its own base backup from before the window,
+ * so nothing that another archiver depends on is deleted.
  */
 import type { Base, Catalog, Parts } from './catalog.ts';
 import type { Segment } from './segment-tree.ts';
 
 export interface Expired {
-  /** To be deleted first. */
+  /** The manifests of expired base backups. Delete these before the parts and segments. */
   readonly bases: readonly Base[];
   readonly parts: readonly Parts[];
   readonly segments: Iterable<Segment>;

@@ -1,9 +1,10 @@
 /**
- * Which slave is asked for each partition's log.
+ * Chooses the slave from which each partition's log is fetched.
  *
- *     the owner ── does not answer as one ──► the other members in turn ── one lacks the position ──► all slaves in turn
+ *     the owner ── fails, or is no longer owner ──► other replicas in turn ── entries missing ──► all slaves in turn
  *
- * Committed entries are the same everywhere, so any slave's will do (A3). Only an owner can say that there are no more.
+ * Committed entries are identical on all slaves, so any slave can supply them (A3). Only the owner can confirm that
+ * there are no further entries.
  */
 import { aliveIn, type ArchiveView, type LogAnswer } from '../common/message/archive.ts';
 

@@ -24,14 +24,14 @@ export const NO_PARENT = 0;
 const NONE = -1;
 
 /**
- * A margin for clock skew between archivers: a tree has every entry after its root, but only by its own archiver's
- * clock.
+ * A margin for clock skew between archivers. A tree has every entry after its root's time, but that time comes from the
+ * clock of the archiver that wrote the tree.
  */
 const CLOCKS_APART_MS = 2_000;
 
 /**
- * How much is read from both branches where one takes over from another, since the new one may have read users and
- * functions earlier.
+ * When a replay switches branches, it enters the new branch this much earlier, since that branch may have recorded a
+ * change of users or functions sooner.
  */
 const OVERLAP_MS = 10_000;
 
@@ -45,7 +45,7 @@ export class SegmentTree {
   /** Maps each root's index to the parent id that it names. */
   readonly roots = new Map<number, number>();
   readonly leaves = new Set<number>();
-  /** For each segment, its child on the path to the latest complete time. */
+  /** For each segment, the child that leads to the descendant with the latest `complete` time. */
   #heirs: Int32Array | undefined;
 
   get size(): number {
@@ -91,8 +91,9 @@ export class SegmentTree {
   }
 
   /**
-   * Yields the path from this segment to the descendant with the latest complete time, and on through any other branch
-   * that began before that time and goes further. Such a branch repeats the last entries of the previous one.
+   * Yields the segments to replay from `index` on. The path leads to the descendant with the latest `complete` time,
+   * and then switches to any other branch that began before that time and reaches further. Entries around a switch
+   * occur twice.
    */
   *pathFrom(index: number): Generator<number> {
     const heirs = (this.#heirs ??= this.#findHeirs());

@@ -56,7 +56,8 @@ export class Archive {
   }
 
   /**
-   * Checks that the archive belongs to this cluster (A11). With `mayCreate`, creates the archive if the place is empty.
+   * Checks that the archive belongs to this cluster (A11). With `mayCreate`, creates the archive if its location is
+   * empty.
    */
   async claim(cluster: string, mayCreate: boolean): Promise<void> {
     if (mayCreate && (await this.about()) === undefined && (await this.catalog()).isEmpty) {
@@ -75,8 +76,9 @@ export class Archive {
   }
 
   /**
-   * Manifests are written last and listed first, so no manifest is found without its other objects. Objects in cold
-   * storage cannot be read, and are left out unless `withCold` is set.
+   * Lists the archive's objects. A base backup's manifest is written last and listed first, so a listed manifest never
+   * lacks objects that were still being written. Objects in cold storage cannot be read, and are left out unless
+   * `withCold` is set.
    */
   async catalog({ onOther, withCold = false }: CatalogOptions = {}): Promise<Catalog> {
     const catalog = new Catalog();

@@ -1,5 +1,6 @@
 /**
- * `piazza-archive run`: finds where to go on, and runs all tasks until it is stopped.
+ * `piazza-archive run`: finds where to resume, and runs all tasks until it is stopped. The *spool* is the local
+ * directory in which log segments wait for upload.
  *
  *     recorder ─► spool ─► upload ─► bucket ◄─ base backups and retention (`upkeep.ts`) ─► a report to the cluster
  */
@@ -28,22 +29,24 @@ const SETTINGS_MS = 5_000;
 const BUCKET_RULES_MS = 300_000;
 
 /**
- * How often unchanged settings are written again. A replay may come from another archiver's branch, which has seen
- * different settings.
+ * The minimum interval at which unchanged users and functions are written to the log again. They are repeated because a
+ * replay may start in another archiver's part of the log, which recorded different ones.
  */
 const REPEAT_MS_MIN = 30_000;
 const REPEAT_MS_PER_BYTE = 1;
 
-/** Without a spool, a start first lists only the segments this recent, since the full list may be long. */
+/**
+ * If the spool is empty at startup, only segments this recent are listed at first, since the full listing may be long.
+ */
 const RECENT_MS = 3_600_000;
 
 /**
- * How long a start waits for the bucket before it resumes from the spool. The uploads then report what is wrong with
- * the bucket.
+ * How long to wait for the bucket at startup before resuming from the spool alone. The upload task then reports the
+ * bucket's errors.
  */
 const BUCKET_MS = 2_000;
 
-/** How long a stop waits for the uploads. The rest stays in the spool. */
+/** How long a shutdown waits for uploads. Remaining segments stay in the spool. */
 const STOP_MS = 5_000;
 
 const SETTINGS = 'reading users and functions';
@@ -62,11 +65,11 @@ export class Archiver {
   #recorder: Recorder | undefined;
   #isClaimed = false;
   #isAhead = false;
-  /** Whether an earlier start has left segments for the bucket. */
+  /** Whether segments that an earlier run left in the spool are still to be uploaded. */
   #isBehind = false;
   #uploaded: Segment | undefined;
   #settings: Settings | undefined;
-  /** What this user may not read. */
+  /** Which of 'users' and 'functions' the archiver is not allowed to read. Each is warned about only once. */
   readonly #refused = new Set<string>();
   /** What is wrong with the bucket's settings. */
   #troubles: readonly string[] = [];
@@ -112,7 +115,7 @@ export class Archiver {
     log.info(`archiving the cluster ${view.cluster} to ${archive.bucket.place}, ${how}${from}`);
   }
 
-  /** Gives the bucket some seconds to get what was written until now. */
+  /** Stops the archiver, after waiting up to `STOP_MS` for all writes so far to be uploaded. */
   async stop(): Promise<void> {
     const { gateways, spool, loops, log } = this.#deps;
     const recorder = this.#recorder;
@@ -126,7 +129,10 @@ export class Archiver {
     loops.stop();
   }
 
-  /** If the spool's cluster is lost, the spool has the only copy of its last writes. So they are uploaded before this fails. */
+  /**
+   * Fetches the cluster's topology. If the cluster is unreachable or was replaced, uploads the spool before throwing,
+   * since the spool may hold the only copy of the last writes.
+   */
   async #firstView(before: Owner | undefined): Promise<ArchiveView> {
     const { archive, gateways, spool } = this.#deps;
     try {

@@ -27,12 +27,15 @@ export interface BaseDeps {
   readonly archive: Archive;
   readonly loops: Loops;
   readonly log: Log;
-  /** Up to when the bucket has the log. */
+  /** The time up to which the log has been uploaded. */
   uploadedUpTo(): number;
 }
 
 export class BaseBackup {
-  /** The uploaded parts that no manifest can refer to yet. */
+  /**
+   * The names of the uploaded parts, until a manifest refers to them. The caller deletes them if the backup is
+   * abandoned.
+   */
   readonly orphans: string[] = [];
   readonly #deps: BaseDeps;
   readonly #follower: Follower;
@@ -62,7 +65,9 @@ export class BaseBackup {
     return this.#deps.loops.signal.aborted || this.#deps.recorder.follower !== this.#follower;
   }
 
-  /** Resolves with true if the backup is complete, or false if a gap or a stop ended it. */
+  /**
+   * Takes the backup. Resolves with true if it is complete, or false if a gap in the log or a shutdown interrupted it.
+   */
   async take(): Promise<boolean> {
     const { loops, log, recorder, gateways } = this.#deps;
     log.info('a base backup begins');

@@ -1,6 +1,6 @@
 /**
- * The storage of an archive. Every failure is an `ArchiveError`, and is never taken for an absent object or an empty
- * list (A11).
+ * The storage of an archive. Every failure throws an `ArchiveError`, and is never reported as a missing object or an
+ * empty list (A11).
  */
 export interface Bucket {
   /** The bucket's URL or path, as the operator knows it. */
@@ -14,8 +14,8 @@ export interface Bucket {
   /** Lists the objects below `folder`, which ends in a slash, in order, starting after the name `after`. */
   list(folder: string, after?: string): AsyncIterable<Listed>;
   /**
-   * Describes the bucket settings that harm an archive which needs each object for `neededMs`. Absent if the bucket has
-   * no settings.
+   * Lists bucket settings that would harm the archive, such as lifecycle rules that expire objects sooner than
+   * `neededMs`. Absent if the bucket has no settings.
    */
   troubles?(neededMs: number): Promise<readonly string[]>;
 }

@@ -1,4 +1,4 @@
-/** The command line of `piazza-archive`: parses the words, runs one command, and returns its exit status. */
+/** The command line of `piazza-archive`: parses the arguments, runs one command, and returns its exit status. */
 import { resolve } from 'node:path';
 
 import yargs, { type Argv } from 'yargs';

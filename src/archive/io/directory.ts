@@ -9,7 +9,7 @@ import { ArchiveError } from '../error.ts';
 import type { Bucket, Listed } from './bucket.ts';
 import { ABOUT } from './names.ts';
 
-/** An unfinished file of this age was left by a crash. */
+/** A temporary file older than this is assumed to be left over from a crash. */
 const ABANDONED_MS = 24 * 3_600_000;
 
 /** Resolves with undefined instead of failing with one of these codes. */
@@ -59,7 +59,7 @@ export class Directory implements Bucket {
     }
   }
 
-  /** Removes what a crash has left of an object. */
+  /** Deletes the file if it is a temporary file left over from a crash. */
   async sweep(name: string, now: number): Promise<void> {
     if (!name.endsWith(UNFINISHED)) return;
     const about = await this.#work(() => unless(['ENOENT'], stat(join(this.place, name))));
@@ -76,7 +76,7 @@ export class Directory implements Bucket {
   }
 }
 
-/** Makes the folders that it needs. A crash leaves the whole file or none. */
+/** Writes a file atomically and durably, creating its parent folders. */
 export async function writeDurably(path: string, bytes: Buffer): Promise<void> {
   const folder = dirname(path);
   const made = await mkdir(folder, { recursive: true, mode: FOLDER_MODE });

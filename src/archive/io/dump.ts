@@ -1,4 +1,6 @@
-/** `piazza-archive dump`: replays the archive up to a time, and reads the result as a backup reads a slave's snapshot. */
+/**
+ * `piazza-archive dump`: replays the archive up to a time into a scratch store, and writes that store as a Redis dump.
+ */
 import { BrokenStore } from '../../common/store/sealed.ts';
 import type { Family } from '../../redis/rdb/opening.ts';
 import type { Sink } from '../../transfer/context.ts';
@@ -22,7 +24,7 @@ export interface DumpOptions {
 
 export interface Dump extends Made {
   readonly at: number;
-  /** A line for each reason to doubt the dump. */
+  /** Warnings that the dump may be wrong or incomplete, one per line. */
   readonly doubts: readonly string[];
 }
 

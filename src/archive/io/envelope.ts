@@ -1,11 +1,11 @@
 /**
- * An object as bytes.
+ * The binary format of an archive object.
  *
  *     "PZAR" │ u8 format │ u8 1 if encrypted │ body │ SHA-256 of the object's name and all before
  *     body       Brotli of (u32 length │ head in JSON │ payload)
  *     encrypted  12 bytes of nonce │ the body in AES-256-GCM, with the name as associated data │ 16 bytes of tag
  *
- * So an object that is changed, or put under another name, is noticed. With a key, it cannot be forged either.
+ * The hash detects an object that was modified or renamed. With a key, an object cannot be forged either.
  */
 import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';

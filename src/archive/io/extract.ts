@@ -21,7 +21,7 @@ import { type ScratchTable, writeTables } from './tables-dump.ts';
 
 const PART = { records: 4_096, bytes: 4 << 20 };
 
-/** `from`: what `--dir` of a `piazza-server` or of a `slave-server` names. */
+/** `from` is the data directory (`--dir`) of a `piazza-server` or a `slave-server`. */
 export async function extract(
   onlooker: Onlooker,
   from: string,

@@ -1,6 +1,6 @@
 /**
- * The archiver's connections to the cluster. Replies on a connection come in order, so each task has its own, and moves on to the
- * next address when a call fails.
+ * The archiver's connections to the cluster. Each task has its own connection, so that a slow reply does not delay
+ * other tasks. When a call fails, the task moves on to the next address.
  */
 import { AnswerError, PiazzaError, RefusedError, UnreachableError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';
@@ -46,12 +46,12 @@ export class Gateways {
     this.#reach = reach;
   }
 
-  /** The archive's time. */
+  /** The current time by the archive's clock, which is the median of all wall clocks (`clock.ts`). */
   now(): number {
     return this.#clock.timeAt(this.#reading());
   }
 
-  /** How far the archive's time is ahead of the clocks, after they have gone back. */
+  /** How far the archive's clock is ahead of the wall clocks, after those have jumped back. */
   get aheadMs(): number {
     return this.#clock.aheadMsAt(this.#reading());
   }
@@ -107,7 +107,7 @@ export class Gateways {
     }
   }
 
-  /** The task's next call goes to the next address. */
+  /** Closes the task's connection, so that its next call goes to the next address. */
   async turn(task: string): Promise<void> {
     const line = this.#lines.get(task);
     if (line === undefined) return;

@@ -87,7 +87,9 @@ function rowText({ at, written, deleted, flushed, swaps }: Row): string {
   return [`${timeText(at)} ${counts}`, ...more].join('   ');
 }
 
-/** Without a time, each base backup is replayed up to where the next one takes over. */
+/**
+ * Verifies a restore to the time `wanted`. If no time is given, replays every base backup up to the start of the next.
+ */
 export async function verify(
   reader: Reader,
   dir: string,

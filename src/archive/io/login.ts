@@ -1,4 +1,7 @@
-/** The password and certificates of an archiver. It runs for months, so they are read again after a failure. */
+/**
+ * An archiver's password and certificates. They are reloaded after a failed connection, since they may be rotated
+ * during the months that an archiver runs.
+ */
 import { X509Certificate } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
@@ -22,7 +25,8 @@ export class Login {
     const texts = new Map<string, string>();
     const readText: World['readText'] = async (path, encoding) => {
       const before = texts.get(path);
-      // A pipe can be read only once, and an empty file is being written.
+      // Keep the previous contents for a pipe, which can be read only once, and for an empty file, which is probably
+      // being rewritten.
       if (before !== undefined && !(await hasContents(path))) return before;
       const text = await world.readText(path, encoding);
       if (before !== undefined && text.trim() === '') return before;

@@ -1,6 +1,6 @@
 /**
- * Runs the archiver's tasks. Each retries after transient failures, and logs when they begin and end. Any other failure
- * stops all tasks.
+ * Runs the archiver's tasks. A task is retried after a transient failure, and both the failure and the recovery are
+ * logged. Any other failure stops all tasks.
  */
 import { PiazzaError } from '../../client/errors.ts';
 import type { Log } from '../../common/io/log.ts';
@@ -33,7 +33,10 @@ export class Loops {
     return this.#ending.signal;
   }
 
-  /** Repeats a step, which resolves with the milliseconds until the next, or with undefined if it is the last. */
+  /**
+   * Runs `step` in a loop. The step resolves with the milliseconds to wait before its next run, or with undefined to
+   * end the loop.
+   */
   start(task: string, step: () => Promise<number | undefined>): void {
     const running = this.#repeat(task, step).catch((error: unknown) => {
       this.#failure ??= { error };
@@ -57,7 +60,7 @@ export class Loops {
     }
   }
 
-  /** Undefined unless the task's last attempt has failed. */
+  /** The task's error message if its last attempt failed; otherwise undefined. */
   failureOf(task: string): string | undefined {
     return this.#failing.get(task)?.why;
   }

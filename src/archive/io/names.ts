@@ -1,12 +1,14 @@
 /**
- * The names of an archive's objects. They say enough to find what a time needs without reading any object, and sort by time.
+ * The names of an archive's objects. Names sort by time, and carry enough information to plan a restore without reading
+ * any object.
  *
  *     archive.json                               the format, the cluster, and a check value of the key
- *     log/2026-12-26T14/0311.123Z-LAG-ID-PARENT  a segment: its end, and how many milliseconds earlier it is complete
+ *     log/2026-12-26T14/0311.123Z-LAG-ID-PARENT  a log segment, named by its end time
  *     part/BEGUN-ID/NUMBER                       a part of a base backup
  *     base/USABLE-ID-FIRST-PARTS                 its manifest: the first segment of its log, and how many parts it has
  *
- * Ids are 12 random hex digits.
+ * LAG is the number of milliseconds before the segment's end up to which it has all writes. Ids are 12 random hex
+ * digits.
  */
 import { randomInt } from 'node:crypto';
 

@@ -1,4 +1,4 @@
-/** The options of `piazza-archive`, and what they name. Those for reaching the cluster are the client's. */
+/** Defines and resolves the options of `piazza-archive`. The connection options are shared with `piazza-client`. */
 import { existsSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 
@@ -114,7 +114,7 @@ function endpointIn(text: string | undefined): URL | undefined {
 }
 
 function keyIn(file: string): ArchiveKey {
-  // Unlike a missing secret, a missing key is not generated: a new key could not open an existing archive.
+  // Unlike a server's secret file, a missing key file is not generated: a new key could not open an existing archive.
   if (!existsSync(file)) throw new UsageError(`--key-file: there is no file ${file}`);
   let lines: readonly string[];
   try {
@@ -122,7 +122,7 @@ function keyIn(file: string): ArchiveKey {
   } catch (error) {
     throw new UsageError(`--key-file: ${messageOf(error)}`);
   }
-  // `openssl rand -base64 64` breaks its line.
+  // Join the lines, since `openssl rand -base64 64` wraps its output.
   const secret = lines.join('');
   if (secret.length >= KEY_LENGTH_MIN) return keyOf(secret);
   throw new UsageError(

@@ -1,12 +1,14 @@
 /**
- * Follows the cluster's logs into the spool.
+ * Tails the cluster's logs, cuts them into segments, and writes these to the spool: a local directory of pending
+ * uploads.
  *
  *     a task for each slave ─► the follower ─► a segment, each second or 8 MiB ─► sealed ─► the spool
  *
- * While segments wait for the bucket, they are cut less often and grow larger. Otherwise a bucket that takes over a second for
- * each would fall behind for ever.
+ * While uploads are backed up, segments are cut less often and grow larger. Otherwise a bucket that takes over a second
+ * per upload would never catch up.
  *
- * While the spool is full, nothing is asked for. The slaves then keep what they can, and beyond that there is a gap (A6).
+ * While the spool is full, no entries are fetched. The slaves retain their logs as long as they can; after that, the
+ * archive has a gap (A6).
  */
 import type { Log } from '../../common/io/log.ts';
 import { aliveIn, type ArchiveView } from '../../common/message/archive.ts';
@@ -31,7 +33,9 @@ import type { Spool } from './spool.ts';
 const POLL_MS = 200;
 const LOOK_MS = 50;
 
-/** How often the view is asked for, and each slave is told what is stored. */
+/**
+ * How often the view (the cluster's topology) is fetched, and each slave is told how much of its log is in the spool.
+ */
 const VIEW_MS = 1_000;
 
 /**
@@ -50,8 +54,8 @@ const GROWTH_MAX = 4;
 const UNWRITTEN_MAX = 2;
 
 /**
- * The maximum number of segments in the spool. A small volume has hardly more inodes, and a start needs one for its
- * lock.
+ * The maximum number of segments in the spool. More could exhaust a small volume's inodes, and a restart needs a free
+ * inode for its lock.
  */
 const SPOOLED_MAX = 100_000;
 
@@ -73,7 +77,7 @@ export interface RecorderDeps {
   uploadMs(): number;
 }
 
-/** The last segment of an earlier start. */
+/** The last segment of an earlier run, from which recording resumes. */
 export interface Resumed {
   readonly segment: Segment;
   readonly tracks: readonly Track[];
@@ -95,7 +99,7 @@ export class Recorder {
   firstCutAt: number | undefined;
   /** The id of the next segment. */
   nextId = newId();
-  /** Until a segment is complete up to this time, the cluster does not count as idle. */
+  /** Segments are cut at the normal rate, even without writes, until they cover this time. */
   wantedUpTo = 0;
   readonly #deps: RecorderDeps;
   #isHurried = false;
@@ -106,8 +110,8 @@ export class Recorder {
   #offsetMs: number | undefined;
   #parent: number;
   /**
-   * Pending settings, oldest first. Each is repeated in every segment up to the first that ends after its time, where a
-   * replay from another branch looks for it.
+   * Changes of users and functions that wait for a segment, oldest first. Each is repeated until a segment ends after
+   * its time, because a replay that switches over from another archiver's segments looks for it there.
    */
   #notes: readonly Settings[] = [];
   #stored: readonly Track[];
@@ -191,8 +195,8 @@ export class Recorder {
   }
 
   /**
-   * Reads the slaves' clocks. A majority must answer before anything is dated, since the archive's time never goes
-   * back.
+   * Reads the slaves' clocks. A majority must answer before any entry is dated, because the archive's clock is their
+   * median, and can never be set back.
    */
   async #hearClocks(): Promise<void> {
     const answers = await Promise.allSettled(aliveIn(this.#view).map((slave) => this.#tellStored(slave)));
@@ -241,7 +245,7 @@ export class Recorder {
     await this.#deps.gateways.ask(taskOf(slave), slave, { cluster, keep });
   }
 
-  /** Resolves with whether the slave has more. */
+  /** Fetches log entries from a slave. Resolves with whether it has more. */
   async #poll(slave: string): Promise<boolean> {
     const { follower } = this;
     const question = this.#unwritten.length < UNWRITTEN_MAX ? follower.questionFor(slave) : undefined;

@@ -1,4 +1,7 @@
-/** What the commands that read an archive share: its catalog, which base backups serve a time, and a replay from one. */
+/**
+ * Shared by the commands that read an archive: loading its catalog, choosing a base backup for a given time, and
+ * replaying from that backup.
+ */
 import { AbortedError } from '../../client/errors.ts';
 import { counted } from '../../common/text/amounts.ts';
 import type { World } from '../../transfer/context.ts';
@@ -37,7 +40,7 @@ export async function catalogOf({ archive, world }: Reader): Promise<Catalog> {
   return catalog;
 }
 
-/** A line if some objects cannot be read. */
+/** A warning if some objects are in cold storage, and so cannot be read. */
 export const coldIn = ({ cold }: Catalog): readonly string[] =>
   cold === undefined
     ? []
@@ -102,7 +105,7 @@ export class Meter {
     this.#saidMs = reader.world.monotonicMs();
   }
 
-  /** @throws AbortedError after a signal. */
+  /** @throws AbortedError if the command was interrupted. */
   show(share: number, detail: string): void {
     const { world, signal } = this.#reader;
     if (signal.aborted) throw new AbortedError(true);
@@ -173,6 +176,6 @@ export async function replayInto(
   return replay;
 }
 
-/** A line for each partition whose replay is not what its owner had (A9). */
+/** A message for each partition whose replayed data does not match the checksum that its owner reported (A9). */
 export const differencesOf = ({ differing }: Replay): readonly string[] =>
   Array.from(differing, (partition) => `partition ${partition} differs from a checkpoint of the cluster`);

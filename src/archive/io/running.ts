@@ -37,7 +37,7 @@ async function gatewaysOf(words: Global, world: World, signal: AbortSignal): Pro
   });
 }
 
-/** Resolves after a signal. */
+/** Runs the archiver until the process is told to stop. */
 export async function run(words: RunWords, world: World): Promise<void> {
   const log = createLog({ format: words['log-format'], level: 'info' });
   const loops = new Loops(world, log);

@@ -1,6 +1,7 @@
 /**
- * The archiver's own directory: segments that wait for the bucket, so that the log is followed meanwhile (A7). The last one stays
- * after its upload, since a start goes on from it. All are sealed already.
+ * The spool: a local directory of log segments that wait for upload, so that archiving continues while the bucket is
+ * slow or down (A7). The newest segment is kept after its upload, since a restart resumes from it. Segments are stored
+ * in their final, uploadable form.
  */
 import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -34,7 +35,7 @@ interface Waiting {
 }
 
 export class Spool {
-  /** Oldest first. */
+  /** The segments that wait for upload, oldest first. */
   readonly waiting: Waiting[] = [];
   readonly dir: string;
   #bytes = 0;
@@ -66,7 +67,7 @@ export class Spool {
     });
   }
 
-  /** To be called before the first segment is added. */
+  /** Records which archive the spool belongs to. Call before the first segment is added. */
   adopt(owner: Owner): Promise<void> {
     return this.#work(() => writeDurably(join(this.dir, OWNER), Buffer.from(JSON.stringify(owner))));
   }

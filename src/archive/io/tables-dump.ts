@@ -1,4 +1,4 @@
-/** Writes the tables of a scratch store as a dump, by reading them as a backup reads a slave's snapshot. */
+/** Writes the tables of a scratch store as a Redis dump, reusing the code that backs up a slave's snapshot. */
 import { partition } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { stamp } from '../../common/time.ts';
@@ -59,8 +59,8 @@ export async function writeTables(onlooker: Onlooker, sink: Sink, dumped: Tables
 function pagesIn(store: Scratch, table: ScratchTable, index: number): Pick<SnapshotWords, 'read'> {
   const { id, aheadMs } = table;
   const part = { store, id, databases: new StoredDatabases(store, id), check: undefined };
-  // Expiry goes by the last entry's stamp, since the archive's time may be ahead of the partition's. Keys that have
-  // expired since are dropped when the dump is loaded.
+  // Judge expiry by the last log entry's timestamp, since the archive's clock may be ahead of the partition's. Keys
+  // that have expired since then are dropped when the dump is loaded.
   const time = { now: stamp(table.stamp), aheadMs };
   return {
     read(_index, _name, from, database) {

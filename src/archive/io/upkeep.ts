@@ -1,6 +1,7 @@
 /**
- * Looks at the whole archive from time to time: deletes what has expired, and takes a base backup if the last is old, or if none
- * leads to the newest segment. So an archive heals also when somebody has deleted objects.
+ * Periodic maintenance: lists the archive, and deletes expired objects. Takes a base backup if the last one is old, or
+ * if no base backup has an unbroken log up to the newest segment. So the archive also recovers from objects being
+ * deleted by hand.
  */
 import type { ArchiveGap, ArchiveReport } from '../../common/message/archive.ts';
 import { counted } from '../../common/text/amounts.ts';
@@ -18,7 +19,7 @@ import { coldIn } from './restoring.ts';
 
 const WAIT_MS = 100;
 
-/** Lists cost money, so a large archive is looked at less often. */
+/** The interval between listings grows with the number of segments, since list requests cost money. */
 const LOOK_MS_MIN = 30_000;
 const LOOK_MS_EACH = 5;
 const LOOK_MS_MAX = 3_600_000;
@@ -27,7 +28,7 @@ const DELETED_AT_ONCE = 16;
 
 const RETENTION = 'retention';
 
-/** As many base backups as fit the retention window are kept at any age, but no more than this number. */
+/** The newest `keepMs / baseEveryMs` base backups are kept regardless of their age. This constant caps that number. */
 const KEPT_BASES_MAX = 7;
 
 /** The extra delay before the next base backup, for each consecutive one that a gap has aborted. */
@@ -40,7 +41,7 @@ export interface Schedule {
 }
 
 export interface UpkeepDeps extends Omit<BaseDeps, 'uploadedUpTo'>, Schedule {
-  /** The last segment that the bucket has taken. */
+  /** The last segment that was uploaded. */
   uploaded(): Segment | undefined;
   /** The cluster's users and functions. Undefined until they have been read. */
   settings(): Settings | undefined;
@@ -48,7 +49,10 @@ export interface UpkeepDeps extends Omit<BaseDeps, 'uploadedUpTo'>, Schedule {
 
 export class Upkeep {
   readonly #deps: UpkeepDeps;
-  /** The follower at the last listing, and whether its log has a base backup. */
+  /**
+   * The recorder's `Follower` at the last listing (it is replaced after each gap), and whether its log had a base
+   * backup.
+   */
   #seen: { readonly follower: Follower; readonly hasBase: boolean } | undefined;
   #intervals: readonly Interval[] = [];
   #upTo = 0;
@@ -78,7 +82,7 @@ export class Upkeep {
     this.#seen = undefined;
   }
 
-  /** What the operator should know of the bucket, the worst first. */
+  /** Problems with the bucket to report to the operator, the worst first. */
   get troubles(): readonly string[] {
     const failure = this.#deps.loops.failureOf(RETENTION);
     const ofRetention = failure === undefined ? undefined : `retention frees no space: ${failure}`;
@@ -155,7 +159,7 @@ export class Upkeep {
     return WAIT_MS;
   }
 
-  /** Lists the archive. If that fails, it does not count as restorable. */
+  /** Lists the archive. If the listing fails, the archive is not reported as restorable. */
   async #look(): Promise<Catalog> {
     const { archive, recorder } = this.#deps;
     try {
@@ -171,7 +175,7 @@ export class Upkeep {
     }
   }
 
-  /** A dump needs no `archive.json`, so only a list tells what can still be restored. */
+  /** Lists what can still be restored after `archive.json` was lost. A restore does not need that file. */
   async #seeRemains(): Promise<void> {
     const { archive, gateways } = this.#deps;
     if (gateways.now() < (this.#remains?.dueAt ?? 0)) return;
@@ -180,7 +184,7 @@ export class Upkeep {
     const end = this.#intervals.at(-1)?.to;
     const endsEarly = end === undefined || catalog.endsEarly(end);
     this.#remains = { endsEarly, dueAt: this.#nextLookAt(catalog) };
-    // A start that finds nothing does not know how far the archive had come.
+    // If nothing is restorable and this run has never seen the archive's end, report the gap as starting now.
     if (end === undefined) this.#everUpTo ||= Math.floor(gateways.now());
   }
 

@@ -1,6 +1,7 @@
 /**
- * A time limit for AWS' chain of credentials, which has none and takes no signal. The programs that it starts have the same limit:
- * otherwise each new try would leave another `credential_process` hanging.
+ * Adds a timeout to the AWS SDK's credential provider chain, which supports neither timeouts nor abort signals. Child
+ * processes that the chain starts are killed at the same timeout; otherwise each retry would leave another
+ * `credential_process` hanging.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { ChildProcess } from 'node:child_process';
@@ -17,7 +18,7 @@ const limits = new AsyncLocalStorage<Limit>();
 subscribe('child_process', (message) => {
   const limit = limits.getStore();
   if (limit === undefined) return;
-  const { process: child } = message as { readonly process: ChildProcess }; // As Node.js documents this channel.
+  const { process: child } = message as { readonly process: ChildProcess }; // The documented message type.
   const cancel = whenOver(limit, () => {
     child.kill('SIGKILL');
     // The program's children may hold its pipes open. A program that could not be started has no pipes.
@@ -26,7 +27,7 @@ subscribe('child_process', (message) => {
   child.once('close', cancel);
 });
 
-/** Rejects when the time is over or the signal comes, whatever becomes of the work. */
+/** Runs `work`, but rejects at the timeout or when the signal aborts, even if the work is still running. */
 export function bounded<Result>(limit: Limit, work: () => Promise<Result>): Promise<Result> {
   return new Promise((resolve, reject) => {
     const { ms, signal } = limit;
@@ -40,7 +41,7 @@ export function bounded<Result>(limit: Limit, work: () => Promise<Result>): Prom
   });
 }
 
-/** Calls `then` at the timeout or the signal. Returns a function that cancels this. */
+/** Calls `then` at the timeout or when the signal aborts. Returns a function that cancels the call. */
 function whenOver({ ms, signal }: Limit, then: () => void): () => void {
   const cancel = (): void => {
     clearTimeout(timer);

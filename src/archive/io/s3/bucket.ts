@@ -1,11 +1,12 @@
 /**
- * A prefix in a bucket of S3, by four calls of its API: PutObject, GetObject, DeleteObject and ListObjectsV2.
+ * Stores an archive under a prefix of an S3 bucket, using PutObject, GetObject, DeleteObject and ListObjectsV2.
  *
- * What the API's reference says, and this relies on:
- *   - A list is in the order of the keys' bytes, except in directory buckets, and goes on by a token while `IsTruncated`. Its status
- *     may be 200 though its XML is broken.
- *   - A missing object is `NoSuchKey` only for those who may list the whole bucket; others may get `AccessDenied`.
- *   - In a bucket with versions, DeleteObject only adds a marker, and says so.
+ * This relies on the following statements in the S3 API reference:
+ *   - A listing is in byte order, except in directory buckets, and is continued with a token while `IsTruncated`. Its
+ *     status may be 200 even if its XML is broken.
+ *   - A missing object gives `NoSuchKey` only if the caller may list the whole bucket; otherwise it may give
+ *     `AccessDenied`.
+ *   - In a versioned bucket, DeleteObject only adds a delete marker, and reports that in a header.
  */
 import { ArchiveError } from '../../error.ts';
 import type { Bucket, Listed } from '../bucket.ts';
@@ -13,7 +14,7 @@ import { type BucketRules, COLD_CLASSES, troublesOf } from './bucket-rules.ts';
 import { type Call, Calls, type S3Options } from './calls.ts';
 import { elementsOf, textOf } from './xml.ts';
 
-/** Lists have been seen to take two minutes behind many delete markers. */
+/** The timeout of a listing, which can take two minutes if the bucket has many delete markers. */
 const LIST_SILENCE_MS = 300_000;
 
 /** Makes a listing show which cold objects are temporarily restored, and so readable. */
@@ -58,7 +59,10 @@ export class S3Bucket implements Bucket {
     }
   }
 
-  /** A locked bucket refuses an object that it has already, as after a lost answer or a restart. */
+  /**
+   * A locked bucket refuses to overwrite an object, which happens on a retry after a lost reply or a restart. That
+   * counts as success if the stored bytes are the same.
+   */
   async put(name: string, body: Buffer): Promise<void> {
     try {
       await this.#calls.make({ method: 'PUT', key: this.#prefix + name, body }, () => true);

@@ -1,7 +1,7 @@
 /**
  * Requests to S3: signed, and retried after transient failures.
  *
- * What the API's reference says, and this relies on:
+ * This relies on the following statements in the S3 API reference:
  *   - `InternalError`, `SlowDown` (503) and `RequestTimeout` (400) are to be retried with backoff.
  *   - A bucket with Object Lock takes no object without `Content-MD5` or another checksum.
  */
@@ -18,7 +18,7 @@ import { Http, type HttpResponse, SILENT } from './http.ts';
 import type { Env } from './profile.ts';
 import { textOf } from './xml.ts';
 
-/** The pauses between the tries add up to about 13 s. */
+/** The maximum number of attempts. The pauses between them add up to about 13 s. */
 const TRIES = 8;
 const PAUSE_FIRST_MS = 100;
 
@@ -28,7 +28,7 @@ const UPLOAD_BYTES_PER_MS = 100;
 
 const SHOWN_MAX = 200;
 
-/** Bounds the signer's cache, which has a key for each secret: the secrets of roles rotate. */
+/** Bounds the cache of signing keys, which gains an entry each time a role's secret rotates. */
 const SIGNING_KEYS_MAX = 16;
 
 /** Error codes after which new credentials may help. */
@@ -69,7 +69,7 @@ export interface Call {
   readonly silenceMs?: number;
 }
 
-/** Gives undefined for a body that is not whole. */
+/** Parses a response. Returns undefined if the body is incomplete. */
 type Read<Result> = (response: HttpResponse) => Result | undefined;
 
 export class Calls {
@@ -170,7 +170,10 @@ const isTransient = (status: number, code: string): boolean =>
   [408, 429].includes(status) ||
   ['RequestTimeout', ...EXPIRED].includes(code);
 
-/** AWS wants the bucket in the host's name, unless its dots would not match the certificate. Most other servers take it in the path. */
+/**
+ * The bucket's base URL. With `auto`, AWS gets the bucket in the host name, unless it has dots, which would not match
+ * the TLS certificate. Other servers get it in the path.
+ */
 function rootOf({ bucket, endpoint, region, addressingStyle = 'auto' }: S3Options): string {
   const url = new URL(
     endpoint ?? `https://s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`,

@@ -1,6 +1,7 @@
 /**
- * Why AWS' chain has found no credentials. It tells that only to its debug log, in lines that may hold the command and the output
- * of a `credential_process`, and so a secret. No word of those lines is passed on.
+ * Explains why the AWS SDK's provider chain found no credentials. The SDK gives the reason only in its debug log. Those
+ * lines may contain the command and output of a `credential_process`, including secrets, so they are matched but never
+ * printed.
  */
 import { type Env, variableIn } from './profile.ts';
 
@@ -13,7 +14,7 @@ const PROCESS_FAULTS: readonly (readonly [RegExp, string])[] = [
   [/maxBuffer length exceeded/, 'prints too much'],
 ];
 
-/** Undefined unless this line of the debug log tells of a `credential_process` that has given nothing. */
+/** Describes the `credential_process` failure that a debug log line reports. Undefined for other lines. */
 export const processFaultIn = (line: string): string | undefined =>
   PROCESS_FAULTS.find(([pattern]) => pattern.test(line))?.[1];
 

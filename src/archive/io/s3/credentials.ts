@@ -1,6 +1,7 @@
 /**
- * Credentials for S3. Fixed keys come from the environment, or from the profile, which is read for each request. Everything else
- * is left to AWS' own chain, which also renews it: roles of a profile, SSO, `credential_process`, web identity, container, instance.
+ * Credentials for S3. Static keys come from the environment, or from the profile, which is reread for each request. The
+ * AWS SDK's provider chain fetches and renews all other kinds: assumed roles, SSO, `credential_process`, web identity,
+ * and container or instance roles.
  */
 import { Readable } from 'node:stream';
 
@@ -21,7 +22,7 @@ export interface Keys {
 type Chain = () => Promise<Keys>;
 
 interface CredentialsDeps {
-  /** AWS' chain reads `process.env` itself. */
+  /** Used for static keys and messages. The SDK's chain reads `process.env` directly. */
   readonly env: Env;
   readonly region: string;
   /**
@@ -49,7 +50,10 @@ interface SdkRequest {
 
 const SILENCE_MS = 20_000;
 
-/** A `credential_process` may ask a person, and AWS' chain tries a silent server three times. */
+/**
+ * The timeout for fetching credentials. It is long because a `credential_process` may prompt the user, and the SDK
+ * tries an unresponsive server three times.
+ */
 const FETCH_MS_MAX = 90_000;
 
 const NONE_FOUND = 'Could not load credentials from any providers';

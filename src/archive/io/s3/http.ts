@@ -1,4 +1,4 @@
-/** Requests to S3 and STS: through the proxy of `HTTPS_PROXY` or `HTTP_PROXY` unless `NO_PROXY` names the host, and with a private CA. */
+/** The HTTP client for S3 and STS. It supports `HTTPS_PROXY`, `HTTP_PROXY`, `NO_PROXY`, and a custom CA. */
 import { Agent, type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
 import { Agent as SecureAgent, request as requestSecurely } from 'node:https';
 
@@ -11,7 +11,7 @@ import { proxyFor } from './proxy.ts';
 
 export const SILENT = 'no answer in time';
 
-/** Below the five seconds after which many servers close an idle connection. */
+/** The idle timeout is below the five seconds after which many servers close an idle connection. */
 const POOL = { keepAlive: true, timeout: 4_000 };
 
 const NO_TLS = 'it does not speak TLS: try http://';
@@ -46,16 +46,16 @@ export interface HttpResponse {
 export class Http {
   readonly #signal: AbortSignal;
   readonly #trust: { readonly ca?: Buffer };
-  /** By protocol and proxy. */
+  /** One connection pool per combination of protocol and proxy. */
   readonly #agents = new Map<string, Agent>();
 
-  /** `ca`: the authorities that take the place of the usual ones. */
+  /** `ca` replaces the default certificate authorities. */
   constructor(signal: AbortSignal, ca?: Buffer) {
     this.#signal = signal;
     this.#trust = ca === undefined ? {} : { ca };
   }
 
-  /** Rejects with a reason for the operator unless the whole response has come. Redirections are not followed. */
+  /** Resolves with the complete response, or rejects with a message for the operator. Redirects are not followed. */
   async send(asked: HttpRequest): Promise<HttpResponse> {
     const ending = new AbortController();
     const end = (): void => ending.abort(new Error(this.#signal.aborted ? 'interrupted' : SILENT));
@@ -99,7 +99,7 @@ export class Http {
 
   #newAgent(isSecure: boolean, proxy: string): Agent {
     if (proxy === '') return isSecure ? new SecureAgent(POOL) : new Agent(POOL);
-    // The text may hold a password, so it is not shown.
+    // The proxy URL may contain a password, so the error does not show it.
     if (!/^https?:\/\//i.test(proxy) || !URL.canParse(proxy))
       throw new Error(
         'for which HTTPS_PROXY or HTTP_PROXY must be a URL such as http://proxy.example.com:3128',
@@ -109,6 +109,9 @@ export class Http {
   }
 }
 
-/** A name with several addresses fails with an error that has a code, but no message. */
+/**
+ * Describes an error. Falls back to its code, since connecting to a host with several IP addresses fails without a
+ * message.
+ */
 const reasonOf = (error: unknown): string =>
   HINTS[codeOf(error) ?? ''] ?? (oneLine(messageOf(error)) || (codeOf(error) ?? 'it failed'));

@@ -1,4 +1,6 @@
-/** Settings where the tools of AWS have them: in the environment, and in a profile of `~/.aws/config` and `~/.aws/credentials`. */
+/**
+ * Reads AWS settings from the usual places: the environment, and a profile in `~/.aws/config` and `~/.aws/credentials`.
+ */
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +14,7 @@ export type Env = Readonly<Record<string, string | undefined>>;
 /** Settings by lower-case name. Those nested under `s3` are flattened into the same map. */
 export type Profile = ReadonlyMap<string, string>;
 
-/** A service user often has no home, or may not look into it. */
+/** Errors that are treated as a missing file. A service account often has no home directory, or cannot read it. */
 const ABSENT = ['ENOENT', 'ENOTDIR', 'EACCES'];
 
 /** The first non-empty variable, trimmed: a value from a Kubernetes Secret often ends in a line break. */
@@ -20,7 +22,7 @@ export function variableIn(env: Env, ...names: readonly string[]): string | unde
   return names.map((name) => env[name]?.trim()).find((value) => value !== undefined && value !== '');
 }
 
-/** Reads both files anew. */
+/** The current profile's settings. Both files are reread on every call. */
 export function profileOf(env: Env): Profile {
   const name = variableIn(env, 'AWS_PROFILE') ?? 'default';
   return new Map([

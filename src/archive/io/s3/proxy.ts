@@ -1,4 +1,4 @@
-/** Which proxy a request takes, by the variables as curl and the tools of AWS read them. `ALL_PROXY` is not among them. */
+/** Chooses a request's proxy from the environment variables, like curl and the AWS tools. `ALL_PROXY` is ignored. */
 import { BlockList, isIP } from 'node:net';
 
 import { isLoopback } from '../../../common/address.ts';
@@ -17,7 +17,10 @@ export function proxyFor(url: URL, env: Env): string {
   return proxy === '' || proxy.includes('://') ? proxy : `http://${proxy}`;
 }
 
-/** A domain covers its subdomains, with or without a dot before it, and a CIDR range its addresses. */
+/**
+ * Whether a `NO_PROXY` entry matches the host. The entry is a CIDR range, or a domain (leading dot optional), which
+ * also matches its subdomains.
+ */
 function covers(exception: string, host: string): boolean {
   const [, network = '', bits] = /^(.+)\/(\d{1,3})$/.exec(exception) ?? [];
   const version = isIP(network);

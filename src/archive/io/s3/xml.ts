@@ -1,8 +1,8 @@
-/** Reads the answers of S3, which are XML without attributes in their inner elements. */
+/** A minimal XML reader for S3's responses. It assumes that inner elements have no attributes. */
 
 const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
 
-/** What is inside each element of this name. */
+/** The contents of each element with this name. */
 export const elementsOf = (name: string, xml: string): readonly string[] =>
   Array.from(xml.matchAll(new RegExp(`<${name}>(.*?)</${name}>`, 'gs')), ([, inside = '']) => inside);
 
