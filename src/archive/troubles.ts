@@ -1,7 +1,9 @@
-/** The one line in which an archiver tells the cluster all that is wrong with its bucket. */
+/** Joins an archiver's problems with its bucket into the single line that it reports to the cluster. */
 import { TROUBLE_LENGTH_MAX } from '../common/message/archive.ts';
 
-/** The last troubles are only counted if they do not fit. The first trouble is always shown, cut if need be. */
+/**
+ * Problems that do not fit are summarised as "and N more". The first problem is always shown, truncated if necessary.
+ */
 export function troubleLineOf(troubles: readonly string[]): string | undefined {
   for (let shown = troubles.length; shown > 0; shown -= 1) {
     const line = troubles.slice(0, shown).join('; ');

@@ -1,4 +1,4 @@
-/** What `piazza-archive verify` says of each replay, and of them all. */
+/** The messages of `piazza-archive verify`: a result for each replay, and an overall verdict. */
 import { counted } from '../common/text/amounts.ts';
 
 interface Comparison {
@@ -8,7 +8,10 @@ interface Comparison {
   readonly differing: number;
 }
 
-/** Owners take a digest only from time to time, so a short log may have none. */
+/**
+ * The result of one replay. Servers compute digests only periodically, so a short log may contain no digest to compare
+ * with.
+ */
 export function comparisonText({ partitions, compared, differing }: Comparison): string {
   if (compared === 0)
     return 'every object is intact; the cluster took no digest in that time to compare with';

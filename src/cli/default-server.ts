@@ -1,9 +1,9 @@
 /**
- * Finds the server if no port was given: the gateway of a coordination server, or else a `piazza-server`.
+ * Picks the port if none was given: 7000 (a coordination server's gateway), or else 6379 (a `piazza-server`).
  *
- * The two ports belong to different clusters, and the server at Redis' port often is a Redis. So the choice is made
- * once, and falls on that port only if nobody listens at the first, and only if its server is Piazza. No password is
- * sent before then.
+ * The two ports never belong to the same cluster, and 6379 is often a real Redis. So the choice is made only once. 6379
+ * is used only if 7000 refuses the connection, and the server at 6379 identifies as Piazza. The probes send no
+ * password.
  */
 import { admin } from '../common/message/admin.ts';
 import { wrongArity } from '../redis/commands/errors.ts';
@@ -13,7 +13,7 @@ import { replyOf } from '../client/io/own-connection.ts';
 import type { Settings } from './settings.ts';
 import type { World } from './world.ts';
 
-/** The probe's timeout. A slower server at the first port is still used, but a slower one at Redis' port is not. */
+/** The timeout of each probe. After a timeout, port 7000 is still used, but port 6379 is not. */
 const ANSWER_MS_MAX = 1_000;
 
 export async function withServer(settings: Settings, world: World): Promise<Settings> {

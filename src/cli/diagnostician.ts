@@ -1,4 +1,4 @@
-/** Diagnoses the cluster with its events, if the user may read them. */
+/** Diagnoses the cluster from its status and, if the user may read it, its event log. */
 import { diagnose, type Diagnosis } from '../status/diagnosis/diagnosis.ts';
 import type { Observations } from '../status/diagnosis/observations.ts';
 import type { ClusterEvent, Status } from '../common/message/admin.ts';
@@ -21,7 +21,8 @@ export async function ifAllowed<Answer>(asked: Promise<Answer>): Promise<Answer 
 export class Diagnostician {
   readonly #context: Context;
   /**
-   * Undefined once reading events was refused. It is not tried again, since each refusal would appear in the ACL LOG.
+   * The events fetched so far. Undefined once access was denied; there is no retry, since each denial would appear in
+   * the ACL LOG.
    */
   #events: readonly ClusterEvent[] | undefined = [];
 

@@ -1,4 +1,7 @@
-/** Opens the client for a command or the prompt, with the password that the server knows. */
+/**
+ * Opens the client for a command or the prompt. If the server rejects the trimmed password, retries with its
+ * surrounding whitespace.
+ */
 import { RefusedError } from '../client/errors.ts';
 import type { Settings } from './settings.ts';
 import type { Cluster, World } from './world.ts';
@@ -15,7 +18,7 @@ export async function clusterOf(settings: Settings, world: World): Promise<Clust
       await cluster.close();
       return world.connect({ ...settings, password: spacedPassword, lazy: true });
     }
-    // The command itself will meet the same trouble, and say so.
+    // Ignore other errors: the actual command will hit and report them.
   }
   return cluster;
 }

@@ -1,4 +1,4 @@
-/** The options that all commands of `piazza-client` have, as yargs wants them. */
+/** The yargs definitions of the options shared by all commands of `piazza-client`. */
 import { clientSettings } from '../common/config/client-settings.ts';
 import { type Setting, variableOf } from '../common/config/setting.ts';
 import { presetText } from '../common/config/setting-text.ts';

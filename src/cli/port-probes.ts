@@ -1,4 +1,6 @@
-/** Whether a port of a server can be reached from here. Neither probe sends a password, and neither rejects. */
+/**
+ * Tests whether a server's TCP or UDP port is reachable from this host. The probes send no password, and never throw.
+ */
 import { lookup } from 'node:dns/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -7,7 +9,7 @@ import { openUdp } from '../common/io/udp.ts';
 import { ECHO_REPLY, ECHO_REQUEST } from '../common/wire/echo.ts';
 import type { Probe, Reach } from '../status/diagnosis/observations.ts';
 
-/** Long enough for TCP to repeat a first packet that was lost. */
+/** The timeout of a probe: long enough for TCP to retransmit a lost SYN. */
 const ANSWER_MS_MAX = 1_500;
 
 /** The UDP probe is repeated, so that a few lost datagrams are not taken for a blocked port. */
@@ -19,7 +21,7 @@ export const reachOf = (probe: Probe): Promise<Reach> =>
 async function echoAt({ host, port }: Probe): Promise<Reach> {
   const found = await lookup(host).catch(() => undefined);
   if (found === undefined) return 'silent';
-  // Not connected, since a machine with several addresses may reply from another one.
+  // The socket is not connected, since a host with several addresses may reply from a different address.
   const socket = openUdp(found.family);
   let reach: Reach = 'silent';
   socket.on('message', (bytes) => {

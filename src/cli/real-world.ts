@@ -29,9 +29,9 @@ export async function main(
   name: string,
   run: (argv: readonly string[], world: World) => Promise<number>,
 ): Promise<void> {
-  // If the command never settles, Node ends for lack of work. That must not look like success.
+  // If the command's promise never settles, Node exits once its event loop is empty. That must not look like success.
   process.exitCode = 1;
-  // The reader has closed our output (`export - | head`). That is not an error.
+  // EPIPE only means that the reader has closed the pipe (`export - | head`), so it exits without a message.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') process.stderr.write(`${name}: standard output: ${error.message}\n`);
     process.exit(exit.refused);

@@ -1,5 +1,5 @@
 /**
- * The URLs by which Redis clients are told where to connect, as redis-cli reads them:
+ * Parses Redis connection URLs as redis-cli does:
  *
  *     redis://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE]        rediss:// with TLS
  *
@@ -15,7 +15,7 @@ const FORM = 'redis://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE], or the same with
 /** The credentials extend to the last `@`, so that a password may contain an unencoded `/`, `#` or `@`. */
 const URL = /^redis(s?):\/\/(?:(.*)@)?(\[[^\]]+\]|[^:@/?#[\]]*)(?::(\d+))?(?:\/(\d*))?$/is;
 
-/** Settings by their options, as they would be typed. */
+/** Settings as unparsed strings, keyed by the name of their command-line option. */
 type Options = Readonly<Record<string, string>>;
 
 /** Splits a list of addresses and URLs into plain addresses, and the other settings in the URLs. */

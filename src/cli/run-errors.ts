@@ -29,7 +29,7 @@ export function statusOf(error: PiazzaError): ExitStatus {
     case 'TimeoutError':
       return exit.unreachable;
     default:
-      // If it was interrupted before anything was sent, the cluster was not reached. In all other cases the outcome is
+      // A definite error here means that the command was interrupted before it was sent. Otherwise its outcome is
       // unknown.
       return error.definite ? exit.unreachable : exit.uncertain;
   }

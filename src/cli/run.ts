@@ -1,8 +1,8 @@
 /**
- * The command line: parses the words, runs one command, and returns its exit status.
+ * The command line: parses the arguments, runs one command, and returns its exit status.
  *
- * yargs parses the words and formats the help. The commands are in `commands/`, and `run-errors.ts` turns errors into a
- * status. Nothing here ends the process.
+ * yargs does the parsing and formats the help. The commands are in `commands/`, and `run-errors.ts` turns errors into a
+ * status. Nothing here exits the process.
  */
 import yargs, { type Argv, type Options } from 'yargs';
 
@@ -41,7 +41,7 @@ export async function run(argv: readonly string[], world: World): Promise<ExitSt
 
 /** Prints the completions of the last word. The parser used here cannot run a command, whatever the words are. */
 async function complete(words: readonly string[], world: World): Promise<ExitStatus> {
-  // Without candidates, the shell offers files.
+  // Print no candidates for an option's value, so that the shell completes file names.
   if (VALUED.has(words.at(-2) ?? '')) return exit.done;
   const argv = [COMPLETIONS_OPTION, ...words];
   let printed = '';
@@ -49,13 +49,13 @@ async function complete(words: readonly string[], world: World): Promise<ExitSta
     printed = output;
   });
   const isOption = words.at(-1)?.startsWith('-') === true;
-  // yargs offers options where a file belongs, and `--n` for `-n`.
+  // Drop yargs' wrong candidates: options when the user has not typed a dash, and `--n` for `-n`.
   const candidates = printed.split('\n').filter((line) => (isOption ? /^-(?!-\w(:|$))/ : /^\w/).test(line));
   await world.out(candidates.map((candidate) => `${candidate}\n`).join(''));
   return exit.done;
 }
 
-/** Runs the command that the words name, or `otherwise` if they name none. */
+/** Runs the command named in `argv`, or `otherwise` if there is no command. */
 export async function runCommand(
   argv: readonly string[],
   world: World,
@@ -90,7 +90,7 @@ export async function runCommand(
 }
 
 function forParser(argv: readonly string[]): readonly string[] {
-  // Alone, this asks for help, as with the servers.
+  // `-h` normally names the host, but on its own it asks for help, as it does for the servers.
   if (argv.length === 1 && argv[0] === '-h') return ['--help'];
   const at = argv.findIndex((word, index) => !word.startsWith('-') && !VALUED.has(argv[index - 1] ?? ''));
   const name = argv[at] ?? '';
@@ -99,10 +99,13 @@ function forParser(argv: readonly string[]): readonly string[] {
   return [...shielded(argv.slice(0, at)), ...shielded(argv.slice(at), true)];
 }
 
-/** The positional `words` only catches other commands than ours, so the help must not show it. */
+/** Removes the positional `words` from the help. It exists only to catch Redis commands and unknown commands. */
 const withoutWords = (help: string): string => help.replace(/Positionals:\n {2}words .*\n\n/, '');
 
-/** `argv`: to complete the options of a command, yargs parses these words a second time. */
+/**
+ * Builds the parser. `argv` is needed only for completion, where yargs parses the arguments again to find a command's
+ * options.
+ */
 function parserOf(perform: Run, world: World, argv: readonly string[] = []): Argv<Global> {
   const parser = yargs(argv)
     .scriptName('piazza-client')

@@ -1,6 +1,6 @@
 /**
- * The settings of the command line. In order of precedence: options, the server's URL, and then, as for the servers,
- * the environment, the file given with --config, and the defaults.
+ * Resolves the settings of the command line. In order of precedence: options, the server's URL, the environment, the
+ * file given with --config, and the defaults.
  */
 import type { ConnectionOptions } from 'node:tls';
 
@@ -18,7 +18,7 @@ import type { World } from './world.ts';
 
 export interface Settings {
   readonly addresses: readonly string[];
-  /** No port was given, so the server may be at this address instead (`default-server.ts`). */
+  /** A second address to try, set only if no port was given (`default-server.ts`). */
   readonly fallback: string | undefined;
   readonly database: number;
   readonly timeoutMs: number;
@@ -26,11 +26,11 @@ export interface Settings {
   readonly user: string;
   readonly password: string | Buffer | undefined;
   /**
-   * The untrimmed password, if it has blanks around it in its file. Such blanks are seldom part of a password, but can
-   * be.
+   * The untrimmed password, if it has surrounding whitespace in its file. It is tried if the server rejects the trimmed
+   * password.
    */
   readonly spacedPassword: Buffer | undefined;
-  /** Undefined: the connection is not encrypted. */
+  /** Undefined for an unencrypted connection. */
   readonly tls: ConnectionOptions | undefined;
 }
 
@@ -69,7 +69,7 @@ export async function settingsOf(words: Global, world: World): Promise<Settings>
     world.env[variableOf(clientSettings.connect)] ?? connectIn(file),
   );
   const { connect: _, ...others } = typed(words);
-  // Otherwise the password of a URL would win over this file.
+  // With --password-file, drop the URL's password, which would otherwise take precedence.
   const { password: __, ...withoutPassword } = options;
   const commandLine = { ...(words['password-file'] === undefined ? options : withoutPassword), ...others };
   const found = resolve('piazza-client', { commandLine, ...deps, ...(file && { file }) });
@@ -88,12 +88,12 @@ export async function settingsOf(words: Global, world: World): Promise<Settings>
 }
 
 interface Server {
-  /** The settings that follow from how the server was named. */
+  /** The settings derived from --connect, the URL, or -h and -p. */
   readonly options: Sources['commandLine'];
   readonly fallback?: string;
 }
 
-/** `otherwise`: what the environment or the file says. */
+/** Determines the server's address. `otherwise` is the `connect` setting from the environment or the config file. */
 function serverOf({ connect = [], url = [], host, port }: Global, otherwise: unknown): Server {
   const typedTexts = [connect, url].flat().map(plainWord);
   if (host !== undefined || port !== undefined) {
@@ -146,7 +146,7 @@ async function passwordOf(
   if (password !== undefined || passwordFile === undefined) return { password, spacedPassword: undefined };
   const text = await world.readText(passwordFile, 'latin1');
   const [first = ''] = secretLinesIn(Buffer.from(text, 'latin1')).lines;
-  // Where no password is needed, any will do, so this is no error.
+  // Only a warning: a server without a password accepts an empty one.
   if (first === '') world.complain(`piazza-client: ${passwordFile} has no password in it`);
   const [written = ''] = text.split(/\r?\n/, 1);
   const isSpaced = written !== first && trimmed(written) === first;
@@ -168,7 +168,7 @@ async function tlsOf(
   return { ca, cert, key };
 }
 
-/** Picks the settings. The same object also contains the command's own options. */
+/** Extracts the global settings from the parsed arguments, which also contain the command's own options. */
 function typed(words: Global): Sources['commandLine'] {
   const given = Object.values(clientSettings).flatMap(({ option }) => {
     const value = words[option];

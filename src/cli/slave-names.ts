@@ -1,4 +1,7 @@
-/** Finds the slave that an operator means. For one Redis, the status shows addresses in place of ids. */
+/**
+ * Resolves a slave's id or address, as typed by an operator, to its id. Addresses are accepted because `status` shows
+ * them instead of ids when the cluster acts as a single Redis.
+ */
 import { RefusedError } from '../client/errors.ts';
 import type { Context } from './commands/command.ts';
 import { plainWord } from './shield.ts';
@@ -9,10 +12,10 @@ export const SLAVE_NAME = {
   describe: "the slave's id, or its HOST:PORT for clients",
 } as const;
 
-/** A name that fits no slave, or several, stays as it is, and the server refuses it. */
+/** An address that matches no slave, or several, is returned unchanged, and the server then rejects it. */
 export async function slaveNamed(word: string, { cluster, call }: Context): Promise<string> {
   const name = plainWord(word);
-  // No id has a colon.
+  // Without a colon, the name is not an address, so it is taken as an id.
   if (!name.includes(':')) return name;
   const { slaves, machines = [] } = await cluster.status(call);
   const [slave, ...others] = slaves.filter(({ address }) => address === name);

@@ -1,7 +1,8 @@
 /**
- * Everything that the command line can touch, as an interface, so that tests can replace it.
+ * All I/O of the command line, behind an interface that tests can replace.
  *
- * Commands use only this and a `Cluster`: no process, console, clock or file system. `real-world.ts` has the real one.
+ * Commands use only `World` and a `Cluster`, never the process, console, clock or file system directly. `real-world.ts`
+ * has the real implementation.
  */
 import type { KeptSource, Source, World as TransferWorld } from '../transfer/context.ts';
 import type { ConnectOptions, PiazzaClient } from '../client/client.ts';
@@ -55,9 +56,9 @@ export interface Terminal {
 
 /** The prompt's input, line by line, from a terminal or a pipe. */
 export interface Conversation {
-  /** Undefined at the end. A line from a pipe has its bytes as they are. */
+  /** The next line, or undefined at the end of the input. A line from a pipe is returned as raw bytes. */
   next(prompt: string): Promise<string | Buffer | undefined>;
-  /** Calls back when the user wants to interrupt the running command. Returns a function that stops this. */
+  /** Registers a callback for Ctrl-C during a command. Returns a function that unregisters it. */
   onInterrupt(callback: () => void): () => void;
   close(): Promise<void>;
 }
@@ -76,7 +77,7 @@ export interface World extends TransferWorld {
   /** Aborted when the program is asked to stop. */
   readonly signal: AbortSignal;
   connect(options: ConnectOptions): Promise<Cluster>;
-  /** Tries a port, for a second or two at most. */
+  /** Tests whether a port is reachable. Takes at most a second or two. */
   reach(probe: Probe): Promise<Reach>;
   /**
    * Reads a small text file. Rejects with a `UsageError` if it cannot, or if the text is not UTF-8. With `latin1`, any bytes will do,
@@ -85,7 +86,7 @@ export interface World extends TransferWorld {
   readText(path: string, encoding?: 'latin1'): Promise<string>;
   /** Whether there is a file or a directory of exactly this name. */
   exists?(path: string): boolean;
-  /** '-' is standard input. Rejects with a `UsageError` if it cannot be opened. */
+  /** Opens an input file, or standard input for '-'. Rejects with a `UsageError` on failure. */
   openSource(path: string): Promise<Source>;
   /**
    * Like `openSource`, for input that is read more than once. Standard input and pipes are buffered in a temporary

@@ -8,7 +8,10 @@ import { type Command, type Context, ofAllDatabases, printJson } from './command
 
 const STDOUT = '-';
 
-/** The lowest rate allowed. A snapshot that is not read for a minute ends, so even the largest value must take less. */
+/**
+ * The lowest `--rate`, in bytes per second. A snapshot expires after a minute without reads, so the pause after even
+ * the largest read must be shorter than that.
+ */
 const RATE_MIN = 1 << 20;
 
 export const backup: Command = (parser, run) =>

@@ -1,4 +1,7 @@
-/** What a command looks like: it adds itself to the parser, and runs its body in a context. */
+/**
+ * Types and helpers for subcommands. Each subcommand registers itself with the parser, and runs its body with a
+ * `Context`.
+ */
 import type { Argv } from 'yargs';
 
 import type { Context as TransferContext, Report } from '../../transfer/context.ts';
@@ -13,7 +16,10 @@ export interface Context extends TransferContext {
   readonly database: number;
 }
 
-/** Runs a body with a client for the cluster. Errors that it throws become an exit status. `isOffline`: it needs no server. */
+/**
+ * Runs a command's body with a cluster client, and turns its errors into an exit status. `isOffline` marks a command
+ * that needs no server.
+ */
 export type Run = (
   global: Global & { readonly isOffline?: boolean },
   body: (context: Context) => Promise<ExitStatus>,

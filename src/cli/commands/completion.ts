@@ -1,8 +1,8 @@
 /**
  * completion bash|zsh: prints the script that makes a shell ask this program for completions (`run.ts`).
  *
- * The scripts of yargs are chosen by $SHELL, which need not be the shell that runs, and fail in the bash of macOS. These tell
- * yargs who asks: zsh gets descriptions as well.
+ * yargs' own scripts are not used: they are chosen by $SHELL, which need not be the running shell, and they fail in the
+ * bash of macOS. Our scripts set $SHELL for yargs, which adds descriptions to the completions for zsh.
  */
 import { exit } from '../world.ts';
 import type { Command } from './command.ts';

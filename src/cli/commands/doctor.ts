@@ -1,4 +1,4 @@
-/** doctor: observes the cluster, and prints what `status/diagnosis` makes of it. It changes nothing. */
+/** doctor: inspects the cluster, and prints the findings of `status/diagnosis`. It changes nothing. */
 import { hostIn, isLoopback } from '../../common/address.ts';
 import type { Status } from '../../common/message/admin.ts';
 import { isStarting } from '../../status/diagnosis/diagnosis.ts';

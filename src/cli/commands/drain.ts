@@ -1,9 +1,8 @@
 /**
- * drain ID: makes a slave hand everything over and leave, and waits until it has.
+ * drain ID: moves all data off a slave, and waits until the slave has left the cluster.
  *
- * The order is given once, and the cluster carries it out by itself. So an interruption only ends the waiting, and if
- * the coordination server is away for a while, the command goes on asking. It is done when the status no longer lists
- * the slave.
+ * The request is sent once, and the cluster then drains the slave by itself, so an interrupt only stops the waiting.
+ * The command polls the status, even through outages of the coordination server, until the slave is no longer listed.
  */
 import { PiazzaError } from '../../client/errors.ts';
 import { DrainText } from '../format/drain-text.ts';
@@ -13,7 +12,7 @@ import { exit, type ExitStatus } from '../world.ts';
 import { type Command, type Context, printJson } from './command.ts';
 
 const LOOK_EVERY_MS = 500;
-/** A request that takes longer counts as failed. The next one may succeed. */
+/** The timeout of one status request. Polling continues after a timeout. */
 const LOOK_MS_MAX = 1_500;
 /** How often to print a line if there is no terminal for a bar. */
 const LINE_EVERY_MS = 5_000;

@@ -1,8 +1,8 @@
 /**
  * events [--follow] [--since N]: what happened in the cluster, and why.
  *
- * Following asks once a second, and goes on while the coordination server is away, since that is when it is needed
- * most. Each request includes the last event that was shown, so that a log that has started again is noticed.
+ * `--follow` polls once a second, and keeps trying while the coordination server is unreachable, since that is when
+ * events matter most. Each poll fetches the last shown event again, to detect that the event log was reset.
  */
 import type { ClusterEvent } from '../../common/message/admin.ts';
 import { wordedEvents } from '../../status/text/machine-words.ts';
@@ -85,7 +85,10 @@ class Follower {
     }
   }
 
-  /** The first event should be the last one shown, unless newer events have pushed it out of the log. */
+  /**
+   * Returns the events not shown yet. `found` should begin with the last shown event, unless that was trimmed from the
+   * log. Otherwise the log was reset.
+   */
   #newOf(found: readonly ClusterEvent[]): readonly ClusterEvent[] {
     const [first, ...others] = found;
     if (this.#last === undefined || (first !== undefined && first.number > this.#last.number)) return found;

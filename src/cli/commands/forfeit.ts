@@ -8,7 +8,7 @@ import { plainWord } from '../shield.ts';
 import { exit } from '../world.ts';
 import { type Command, type Context, printJson } from './command.ts';
 
-/** Partitions beyond this number are not described before the user confirms. */
+/** The maximum number of partitions described in the request for confirmation. */
 const DESCRIBED_MAX = 16;
 
 export const forfeit: Command = (parser, run) =>
@@ -68,7 +68,10 @@ async function explain({ cluster, call, world }: Context, partitions: readonly n
   world.complain(`to do it, run: piazza-client forfeit ${partitions.join(' ')} --yes-lose-data`);
 }
 
-/** Whether live slaves keep what they hold. The protocol may be one of a later version, which is not known here. */
+/**
+ * Whether the cluster's replication protocol keeps the data that live slaves still hold. False for a protocol that this
+ * version does not know.
+ */
 const isKept = ({ replication }: Status): boolean =>
   REPLICATIONS.some((name) => name === replication && traits[name].isKeptWhenForfeited);
 

@@ -1,4 +1,4 @@
-/** forget ID: removes a dead slave that will not return from the list. */
+/** forget ID: removes a permanently dead slave from the cluster's member list. */
 import { SLAVE_NAME, slaveNamed } from '../slave-names.ts';
 import { exit } from '../world.ts';
 import { type Command, printJson } from './command.ts';

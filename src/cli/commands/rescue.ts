@@ -21,7 +21,7 @@ export const rescue: Command = (parser, run) =>
 
 const SPLIT_BRAIN = 'if one of the missing voters comes back, there are two clusters (split brain)';
 
-/** Without a quorum nobody can say which replicas are complete. */
+/** A warning that is always shown, since without a quorum it is unknown which replicas are complete. */
 const LAST_REPLICA =
   "keep the missing machines' disks: if no survivor has a complete replica, they have the only one, and status names them afterwards";
 
@@ -31,7 +31,8 @@ async function explain(context: Context): Promise<ExitStatus> {
 }
 
 async function force(context: Context): Promise<ExitStatus> {
-  // Ask first: afterwards the server leads, so its status no longer shows when it lost contact.
+  // Read the status first: once the server is the leader, it no longer reports when it lost contact with the old
+  // leader.
   const { text, since, missing } = await lossOf(context);
   await context.cluster.rescue({ ...context.call, othersAreGone: true });
   context.world.complain(
@@ -49,7 +50,7 @@ interface Loss {
   readonly text: string;
   /** The time after which writes may be missing, in milliseconds since 1970. Absent if unknown. */
   readonly since?: number;
-  /** What the survivors have no replica of. */
+  /** A description of the data that has no replica on the surviving machines, if any. */
   readonly missing?: string;
 }
 

@@ -1,4 +1,4 @@
-/** ring: draws the ring. */
+/** ring: draws the hash ring, showing which slave owns which slots. */
 import { painter } from '../format/paint.ts';
 import { ringText } from '../format/ring-text.ts';
 import { exit } from '../world.ts';

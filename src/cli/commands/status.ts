@@ -1,5 +1,5 @@
 /**
- * status [--watch]: the state of the cluster, and what it means now.
+ * status [--watch]: shows the state of the cluster, and how it affects clients.
  *
  * Watching redraws the page on a terminal, and writes a line for each change into a pipe. It goes on while the cluster
  * cannot be reached, since that is when it is needed most. When interrupted it ends with status 0.
@@ -17,7 +17,10 @@ import { type Command, type Context, printJson } from './command.ts';
 
 const WATCH_MS = 500;
 
-/** After this time an error is shown instead, so that the reader notices that the cluster does not answer. */
+/**
+ * The timeout of one refresh with `--watch`. It is short, so that an unresponsive cluster shows an error instead of a
+ * stale page.
+ */
 const LOOK_MS_MAX = 1_500;
 
 export const status: Command = (parser, run) =>
@@ -60,7 +63,7 @@ interface Show {
   end(): Promise<void>;
 }
 
-/** The text for an answer, or the error. */
+/** Fetches the status and formats it with `text`. If that fails, returns the error message instead. */
 async function textOf(
   context: Context,
   text: (answer: Status, call: Context['call']) => string | Promise<string>,

@@ -22,7 +22,7 @@ export const trace: Command = (parser, run) =>
       run(global, async (context) => {
         const { world, cluster, call, database } = context;
         const words = command.map((word) => plainWord(word));
-        // Connecting takes time, too, and is no part of the command.
+        // Connect first, so that the time to connect is not counted in the trace.
         await cluster.command(['PING'], call);
         const began = world.monotonicMs();
         const answer = await cluster.command(['PIAZZA', 'TRACE', ...words], { ...call, database });

@@ -31,8 +31,8 @@ export const upgrade: Command = (parser, run) =>
   );
 
 /**
- * Verifies the upgrade, since a leader of the earlier version knows of none, and just answers OK. Skipped if the user
- * may not see the status.
+ * Whether old servers still hold back the feature version. This must be checked, since a leader that runs the old
+ * version is unaware of the upgrade, and just answers OK. False if the user may not see the status.
  */
 async function isStillMixed({ cluster, call }: Context): Promise<boolean> {
   try {

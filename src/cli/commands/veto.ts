@@ -1,4 +1,4 @@
-/** veto ID on|off: makes a slave vote against all writes, for instance while a backup is made. */
+/** veto ID on|off: makes a slave vote against all writes in two-phase commit, for instance during a backup. */
 import { SLAVE_NAME, slaveNamed } from '../slave-names.ts';
 import { exit } from '../world.ts';
 import { type Command, printJson } from './command.ts';

@@ -1,5 +1,5 @@
 /**
- * An event as a line for people, in their time zone.
+ * Formats a cluster event as a human-readable line, in the local time zone.
  *
  *     12  2026-03-01 14:02:11.250  warn  s2 declared dead: its process has exited
  */

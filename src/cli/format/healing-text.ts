@@ -1,5 +1,5 @@
 /**
- * The progress of the healing, as a line of the status page.
+ * The progress of healing (rebuilding and rebalancing replicas), as a line of the status page.
  *
  *     [#############.................]   45%  115 of 256 partitions settled  12.3 MiB copied  4.1 MiB/s  about 20 s
  *
@@ -12,7 +12,7 @@ import type { Status } from '../../common/message/admin.ts';
 import type { Pace } from '../../transfer/pace.ts';
 import { barText } from '../../transfer/progress.ts';
 
-/** Undefined if there is no progress to tell. */
+/** Returns undefined if there is no progress to show. */
 export function healingText(status: Status, pace?: Pace): string | undefined {
   if (!isHealing(status)) return undefined;
   const { healing, partitions } = status;

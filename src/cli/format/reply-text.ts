@@ -66,7 +66,7 @@ export function jsonReply(reply: Reply): string {
   return `[${elementsOf(reply, 2).map(jsonReply).join(',')}]`;
 }
 
-/** The bytes as they are, with each element on a line: for programs. */
+/** Raw output for scripts: unescaped bytes, one element per line. */
 export function rawReply(reply: Reply): Buffer {
   if (Buffer.isBuffer(reply)) return Buffer.concat([reply, Buffer.from('\n')]);
   if (reply instanceof Pairs)

@@ -50,7 +50,7 @@ function circle(picture: RingPicture, paint: Paint): string {
 
 const at = (centre: number, text: string): string => ' '.repeat(centre - Math.floor(text.length / 2)) + text;
 
-/** Writes some figures into the free middle of the circle. */
+/** Writes the epoch, and the numbers of partitions and tokens, into the empty middle of the circle. */
 function withCaption(
   lines: readonly string[],
   { epoch, partitions, tokens }: RingPicture,
@@ -69,7 +69,10 @@ function withCaption(
   });
 }
 
-/** Only the gap inside the circle is wide enough and not at the beginning of the line. */
+/**
+ * Centres the caption in a run of spaces. A run at the start of the line is the left margin, not the circle's interior,
+ * and stays unchanged.
+ */
 function inGap(gap: string, caption: string, offset: number): string {
   if (offset === 0 || gap.length < caption.length) return gap;
   const before = Math.floor((gap.length - caption.length) / 2);
@@ -81,7 +84,7 @@ function placeAt(picture: RingPicture, row: number, column: number, paint: Paint
   const x = (column - (COLUMNS - 1) / 2) / ASPECT;
   const radius = Math.hypot(x, y);
   if (radius > OUTER || radius < INNER) return ' ';
-  // The angle, clockwise from the top, as a share of the whole turn.
+  // The angle, clockwise from the top, as a fraction of a full turn.
   const turn = (Math.atan2(x, -y) / (2 * Math.PI) + 1) % 1;
   const { owners } = picture;
   const owner = owners[Math.min(owners.length - 1, Math.floor(turn * owners.length))] ?? -1;

@@ -1,7 +1,7 @@
 /**
  * A page that is redrawn in place, on the terminal's alternate screen, so that earlier output stays as it was.
  *
- * Each draw is a single write. It overwrites the lines and clears only what is left behind them, so nothing flickers.
+ * Each draw is a single write. It overwrites the old lines and then clears what remains of them, so nothing flickers.
  */
 import type { World } from '../world.ts';
 

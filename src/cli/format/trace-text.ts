@@ -42,7 +42,7 @@ function barsOf(spans: readonly Span[]): readonly Bar[] {
 const nameOf = ({ by, partition, epoch }: Span): string =>
   partition === undefined ? by : `${by}, partition ${partition}, epoch ${epoch ?? 0}`;
 
-/** `from` and `length` are shares of the whole. */
+/** Draws one bar. `from` and `length` are fractions of the total time. */
 function drawn(from: number, length: number): string {
   const start = Math.min(WIDTH - 2, Math.round(from * WIDTH));
   const end = Math.min(WIDTH, Math.max(start + 2, Math.round((from + length) * WIDTH)));

@@ -13,13 +13,13 @@ import type { Conversation, ConversationOptions } from '../world.ts';
 
 const HISTORY_LINES_MAX = 1_000;
 
-/** What readline puts for bytes that are not UTF-8. It can also be typed. */
+/** The replacement character, which readline substitutes for invalid UTF-8. A user may also type it deliberately. */
 const REPLACED = '\ufffd';
 
 export interface ConversationPlace {
   readonly input: NodeJS.ReadableStream;
   readonly output: NodeJS.WritableStream;
-  /** The output is a terminal, too. */
+  /** Whether the output is a terminal. The input always is. */
   readonly terminal: boolean;
   /** Undefined if no history is kept. */
   readonly historyFile: string | undefined;
@@ -31,7 +31,7 @@ export class ReadlineConversation implements Conversation {
   readonly #interface: Interface;
   readonly #place: ConversationPlace;
   readonly #options: ConversationOptions;
-  /** Lines that were typed before they were asked for. */
+  /** Lines that were typed ahead, before `next` was called. */
   readonly #ahead: string[] = [];
   #waiting: ((line: string | undefined) => void) | undefined;
   #interrupt: (() => void) | undefined;
@@ -170,7 +170,7 @@ function readHistory(path: string | undefined): readonly string[] {
   }
 }
 
-/** If the history cannot be saved, that is not worth an error: the user is leaving. */
+/** Saves the history. Errors are ignored, since the user is exiting anyway. */
 function writeHistory(path: string | undefined, newestFirst: readonly string[]): void {
   if (path === undefined || newestFirst.length === 0) return;
   try {

@@ -1,4 +1,4 @@
-/** Reads the prompt's input from a pipe or a file, line by line. Each line has its bytes as they are. */
+/** Reads the prompt's input from a pipe or a file, line by line, as raw bytes. */
 import { messageOf } from '../../common/util/thrown.ts';
 import { UsageError } from '../../client/errors.ts';
 import { linesOf } from '../../transfer/files/lines.ts';

@@ -115,7 +115,7 @@ class Prompt {
     return this.#connected ? `${place}> ` : `${place} (not connected)> `;
   }
 
-  /** Returns false if the user wants to leave. */
+  /** Executes one input line. Returns false if the user wants to quit. */
   async #take(line: string | Buffer, signal: AbortSignal): Promise<boolean> {
     const { world } = this.#parts;
     const bytes = Buffer.from(line);
@@ -146,7 +146,10 @@ class Prompt {
     return exit.done;
   }
 
-  /** Each command names its own database, so SELECT is sent only to check that this user can use the database. */
+  /**
+   * The prompt tracks the database itself, and passes it with each command. SELECT is sent only to check that this user
+   * can use the database.
+   */
   async #select(args: readonly Buffer[], signal: AbortSignal): Promise<ExitStatus> {
     const { world, settings } = this.#parts;
     await replyOf(args, settings, { ...world, signal });
@@ -220,7 +223,7 @@ class Prompt {
   }
 }
 
-/** A cluster that cannot be closed, and that reports whether the last call reached a server. */
+/** Wraps the client so that `close` does nothing, and each call reports to `connected` whether it reached a server. */
 function withoutClose(cluster: Cluster, connected: (is: boolean) => void): Cluster {
   const telling =
     <Args extends readonly unknown[], Result>(call: (...args: Args) => Promise<Result>) =>

@@ -1,4 +1,4 @@
-/** Sends a Redis command that was given as the program's words, or at the prompt, and prints its replies. */
+/** Sends a Redis command from the program's arguments or from the prompt, and prints its replies. */
 import type { Reply } from '../../common/reply.ts';
 import type { Context } from '../commands/command.ts';
 import { repliesOf, replyOf } from '../../client/io/own-connection.ts';

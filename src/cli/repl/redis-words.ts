@@ -10,22 +10,22 @@ import { commandOf, commands, subcommandOf } from '../../redis/commands/registry
 const ENDLESS: readonly string[] = ['SUBSCRIBE', 'PSUBSCRIBE', 'SSUBSCRIBE', 'MONITOR'];
 
 /**
- * Commands that change a connection's state. The client shares its connections, may reopen them, and needs them in
- * RESP2.
+ * Commands that change a connection's state. They cannot use the client's connections, which are shared, may be
+ * reopened, and must stay in RESP2.
  */
 const NOT_HERE: ReadonlySet<string> = new Set([
   ...ENDLESS, 'HELLO', 'SYNC', 'PSYNC', 'RESET', 'MULTI', 'WATCH', 'READONLY', 'READWRITE', 'SELECT', 'AUTH',
 ]); // prettier-ignore
 
-/** Commands with one of these flags may do something twice if they are sent twice. */
+/** Flags of commands that have side effects, and so are not safe to retry. */
 const ORDERS: readonly string[] = ['write', 'admin', 'pubsub'];
 
-/** Whether the command may be sent again when it is not known whether it was carried out. */
+/** Whether the command is safe to retry after an unknown outcome. */
 export function isRead([first = '', second = '']: readonly string[]): boolean {
   if (first.toUpperCase() === 'PIAZZA') return piazzaSubcommandOf(second)?.isIdempotent === true;
   const command = commandOf(Buffer.from(first));
   const spec = command && (subcommandOf(command, Buffer.from(second)) ?? command);
-  // A script may write, although Redis does not give it that flag.
+  // Check `kind` as well: a script may write, although it lacks the `write` flag.
   return spec !== undefined && spec.kind !== 'write' && !ORDERS.some((flag) => spec.flags.includes(flag));
 }
 
@@ -42,7 +42,10 @@ export function isInDatabase([first = '', second = '']: readonly string[]): bool
   return kind === 'read' || kind === 'write' || kind === 'ring';
 }
 
-/** `CLIENT REPLY` is excluded, too, because it can switch replies off. */
+/**
+ * Whether the command can run on the prompt's shared connection. `CLIENT REPLY` cannot, because it can switch replies
+ * off.
+ */
 export const isForPrompt = (words: readonly string[]): boolean =>
   !NOT_HERE.has((words[0] ?? '').toUpperCase()) &&
   !(words[0]?.toUpperCase() === 'CLIENT' && words[1]?.toUpperCase() === 'REPLY');

@@ -1,4 +1,4 @@
-/** Prints what `--check` has found, for a move in or out. */
+/** Prints the findings of `move-in --check` and `move-out --check`. */
 import { type CheckFinding, findingText, hasObstacle } from '../../../transfer/check/finding.ts';
 import { exit, type ExitStatus } from '../../world.ts';
 import { type Context, printJson } from '../command.ts';

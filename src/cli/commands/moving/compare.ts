@@ -1,4 +1,6 @@
-/** compare --with URL: compares every key with that of a Redis, also during a move. It writes no key at either side. */
+/**
+ * compare --with URL: compares all keys of this cluster with those of a Redis, even during a move. It writes no keys.
+ */
 import { keyBytes } from '../../../common/ids.ts';
 import { counted } from '../../../common/text/amounts.ts';
 import { RefusedError } from '../../../client/errors.ts';
@@ -15,7 +17,10 @@ import { Progress } from '../../../transfer/progress.ts';
 import { exit, type ExitStatus } from '../../world.ts';
 import { type Command, type Context, ofAllDatabases, printJson } from '../command.ts';
 
-/** If no move is running, the pause between two reads of a key, so that ongoing writes to it can show. */
+/**
+ * The pause before a differing key is read again when no move is running. It lets a key that is still being written
+ * show a change.
+ */
 const SETTLE_MS = 200;
 
 export const compare: Command = (parser, run) =>

@@ -36,7 +36,10 @@ export function endpointOptions(name: string, what: string) {
   return Object.fromEntries([[name, url] as const, ...files]);
 }
 
-/** Reads the options of `endpointOptions`. If no URL is given, `kept` stands in for it and for the files. */
+/**
+ * Reads the options of `endpointOptions`. If no URL is given, the URL and files come from `kept`, which an earlier run
+ * saved.
+ */
 export async function endpointOf(
   name: string,
   words: Readonly<Record<string, unknown>>,

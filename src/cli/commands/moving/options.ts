@@ -1,4 +1,4 @@
-/** The options that a move in and a move out have in common. */
+/** The options shared by `move-in` and `move-out`. */
 import { Misuse } from '../../run-errors.ts';
 import { UsageError } from '../../../client/errors.ts';
 import type { OrderOptions } from '../../../transfer/move/orders.ts';
@@ -27,7 +27,7 @@ export const SKIP_OPTION = {
   ...SKIP_INDEX_OPTION,
 } as const;
 
-/** Undefined if neither option is given. */
+/** The patterns of `--skip` and `--skip-index` as one list, or undefined if neither is given. */
 export function skipOf({
   skip = [],
   'skip-index': indexes = [],
