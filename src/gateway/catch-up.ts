@@ -6,7 +6,7 @@
  */
 import type { SlaveId } from '../common/ids.ts';
 
-/** The timeout of a PING. After it, nobody waits for that slave until it has answered. */
+/** The timeout of a PING. A slave that exceeds it is no longer waited for, until that slave answers the PING. */
 const WAIT_MS_MAX = 1_000;
 
 interface Links {

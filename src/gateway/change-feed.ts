@@ -4,8 +4,9 @@
  *     client-side caching, keyspace notifications ─► all of them: `PIAZZA CHANGES ON` (`listening.ts`)
  *     blocked clients ─────────────────────────────► only their keys: `PIAZZA BLOCKED database key …`
  *
- * Invariant: a blocked client is woken after each change of its key. A slave reports the changes after a subscription.
- * To cover earlier ones, the subscription's confirmation counts as a change. So does a broken connection.
+ * Invariant: a blocked client is woken after each change of its key. A slave reports only the changes made after it got
+ * the subscription. In case an earlier change was missed, clients are also woken when the subscription is confirmed,
+ * and when the connection breaks.
  */
 import { databaseOf, type Key, keyBytes, type SlaveId } from '../common/ids.ts';
 import type { KeyChange } from '../common/key-change.ts';
@@ -21,7 +22,10 @@ import { Listening } from './listening.ts';
 /** How long a client that needs all changes waits for the slaves to confirm that they report them. */
 const AGREEING_MS_MAX = 1_000;
 
-/** The allowance for unused subscriptions. They outlast their clients, who usually block on the same keys again. */
+/**
+ * The memory allowed for unused subscriptions. A subscription is kept after its client is unblocked, because clients
+ * usually block on the same keys again.
+ */
 const STALE_BYTES_MAX = 256 << 10;
 
 /** The most keys in one subscription command. */
@@ -34,7 +38,7 @@ export interface ChangeEvents {
   changed(changes: readonly KeyChange[], slave: SlaveId): void;
   /** Changes may have been missed. */
   missed(): void;
-  /** These keys of blocked clients may have changed. */
+  /** Wakes the clients that are blocked on `keys`, which may have changed. */
   wake(keys: readonly Key[]): void;
   /** The keys on which clients are blocked now. */
   blockedKeys(): Iterable<Key>;
@@ -51,12 +55,12 @@ export class ChangeFeed implements ChangeRelay {
   readonly #catchUp: CatchUp;
   readonly #events: ChangeEvents;
   readonly #listening: Listening;
-  /** The connected slaves, with the keys of each command that they have not confirmed. */
+  /** For each connected slave, the keys of each subscription command that it has not confirmed yet. */
   readonly #unconfirmed = new Map<SlaveId, Deque<readonly Key[]>>();
   #keys = new KeyMap<true>();
   #bytes = 0;
   #bytesMax = STALE_BYTES_MAX;
-  /** A slave of an earlier release knows no subscriptions, so blocked clients need all changes. */
+  /** Set if a slave of an earlier release has refused a subscription. Blocked clients then need all changes. */
   #needsAll = false;
 
   constructor(links: Links, events: ChangeEvents, name: string) {

@@ -11,7 +11,7 @@ import type { View } from '../common/view.ts';
 export interface DialAddress {
   readonly host: string;
   readonly port: number;
-  /** The nonce of the process that listens there. */
+  /** The random id of the slave's process, which changes with each restart. */
   readonly nonce: string;
 }
 
@@ -27,8 +27,8 @@ export function dialListOf(view: View): ReadonlyMap<SlaveId, DialAddress> {
 }
 
 /**
- * The dial list for command links. It omits slaves that lose packets and own nothing: such a former owner may never
- * answer the commands in flight, which must go to the next owner (U4).
+ * The dial list for command links. It omits slaves that suffer packet loss and no longer own a partition. Such a slave
+ * may never answer the commands in flight, so they must be resent to the new owner (U4).
  */
 export function commandListOf(view: View): ReadonlyMap<SlaveId, DialAddress> {
   const isNeeded = (slave: SlaveId): boolean =>

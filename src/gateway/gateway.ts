@@ -1,27 +1,28 @@
 /**
- * The gateway: accepts any key from any client and forwards the command to the slave that owns it.
+ * The gateway: accepts any key from any client and forwards the command to the slave that owns it. Each partition has a
+ * "lane", a queue that keeps its commands in order (`lane.ts`). A "link" is a connection to a slave.
  *
  *    commands ──► route ──► lane ──► link ──► send        (one write for each slave in a step)
  *                     └───► reader ──► read link ──► ask  (reads, where followers may answer them)
  *    replies  ──► link's queue ──► answer, or back into the lane
  *    view · link opened · tick ──► blocked lanes try again, overdue commands are answered
  *
- * It promises a client:
+ * The gateway's guarantees to each client:
  *   - Each command gets one answer, within the request timeout and some milliseconds, unless a slave is busy (B2).
  *   - Its commands to one partition take effect in the order in which they were sent, also through a failover.
- *   - A write takes effect at most once, however often it is sent, and the client hears the outcome if any slave can tell
- *     it in time (E1 to E9).
+ *   - A write takes effect at most once, however often it is resent. The client gets the write's result if any slave
+ *     can report it before the timeout (E1 to E9).
  *   - Its reads of a partition never go back in time, and it reads its own writes, also where followers answer
  *     (`readers.ts`).
  *
- * Only the view says who owns what. A MOVED from a slave merely makes the gateway ask for a newer view. Sockets and
- * RESP framing are not known here, and of a command only its keys and whether it writes.
+ * Routing follows only the cluster view. A MOVED from a slave just causes a retry; the address in it is ignored. This
+ * module knows nothing about sockets or RESP framing. All it knows about a command is its keys and whether it writes.
  *
  * Invariants
  *   1. Everything that a lane has in flight is on one link, in the order of the lane.
  *   2. An open lane has nothing queued, and its link is open.
- *   3. A blocked lane with something queued has commands in flight, or a time to try again, or no link to its owner. A
- *      tick, an opened link or a new view will find it.
+ *   3. A blocked lane with queued commands has commands in flight, or a retry time, or no link to its owner. So it
+ *      is never stuck: a tick, an opened link or a new view retries it.
  *   4. At most `commandsMax` commands are unanswered.
  *   5. No unanswered command has a deadline before `deadlineAt`.
  *   6. A client's unanswered commands to a partition are all in the lane, or all at one replica. In the latter case all
@@ -85,9 +86,9 @@ export type Input =
       readonly commands: readonly Routed[];
       readonly now: Instant;
     }
-  /** The connection is closed, or only the client's side of it. Its commands that have not been sent yet are given up. */
+  /** The client has closed or half-closed its connection. Its commands that have not been sent yet are abandoned. */
   | { readonly kind: 'client-closed'; readonly client: number; readonly isStillReading?: boolean }
-  /** A command for the partition's owner, whose reply nobody awaits. It overtakes the lane, and is lost if there is no link. */
+  /** A fire-and-forget command for the partition's owner. It bypasses the lane, and is dropped if no link is open. */
   | { readonly kind: 'tell'; readonly partition: Partition; readonly bytes: Buffer; readonly now: Instant }
   /** Complete replies as bytes, in the order in which the slave sent them. */
   | {
@@ -108,14 +109,14 @@ export type Input =
       readonly replies: readonly Buffer[];
       readonly now: Instant;
     }
-  /** `unavailable`: lost partitions. */
+  /** A new cluster view. `unavailable` holds the partitions that have no live, complete replica. */
   | {
       readonly kind: 'view';
       readonly view: View;
       readonly unavailable: ReadonlySet<Partition>;
       readonly now: Instant;
     }
-  /** `slackMs`: how much longer than usual slaves may take, because the machines are busy. `busyAt`: see `State`. */
+  /** `slackMs`: how much longer than usual slaves may take, because the hosts are overloaded. `busyAt`: see `State`. */
   | {
       readonly kind: 'tick';
       readonly now: Instant;
@@ -138,7 +139,7 @@ export function step(state: State, input: Input): readonly Effect[] {
   return takeEffects(state);
 }
 
-/** The number of commands that wait in lanes. Together with `state.live` this describes the load. */
+/** The number of commands that are queued in lanes. (`state.live` counts these plus the commands in flight.) */
 export function waitingOf({ troubled }: State): number {
   let waiting = 0;
   for (const lane of troubled) waiting += queuedOf(lane);
@@ -273,7 +274,7 @@ function admitSplit(state: State, command: Routed & { kind: 'split' }, arrival: 
   }
 }
 
-/** The lost partition that makes the command fail. For a scan of the whole ring that is any lost partition (W6). */
+/** Finds a lost partition that makes the command fail. A scan of all keys fails if any partition is lost (W6). */
 function lostAmong(
   state: State,
   form: Form,
@@ -322,7 +323,7 @@ function onWithdraw(state: State): void {
   for (const lane of state.troubled) sweep(state, lane.waiting, () => true);
 }
 
-/** Gives up the commands that match. The others keep their order. */
+/** Fails the queued commands that match. The others keep their order. */
 function sweep(state: State, queue: Deque<Forward>, matches: (forward: Forward) => boolean): void {
   for (let left = queue.length; left > 0; left -= 1) {
     const forward = queue.shift();
@@ -403,7 +404,7 @@ function loseWaits(state: State, isLost: (partition: Partition) => boolean): voi
     state.effects.push({ kind: 'waits-lost', partitions: lanes.map(({ partition }) => partition) });
 }
 
-/** Another slave owns the partition. */
+/** Handles a change of the partition's owner. */
 function loseOwner(state: State, lane: Lane, now: Instant): void {
   tellAgain(state, lane, now);
   if (lane.open) block(state, lane);

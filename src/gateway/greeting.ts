@@ -8,16 +8,16 @@ import { REAL_NAMES } from '../redis/commands/command-names.ts';
 export interface GatewayName {
   /** The store id of the gateway's data directory, in hex digits. */
   readonly id: string;
-  /** The number of this run of the gateway. For one id it never repeats, and always rises. */
+  /** A counter of the gateway's starts. It is strictly increasing for a given `id`. */
   readonly start: number;
 }
 
 const ID_DIGITS = 16;
 
 /**
- * The first command on a command link. `HEARD`: the gateway will acknowledge answers (`gateway/heard.ts`). `PARTS`: it
- * fetches long answers in parts. `FLUSH`: its clients' scripts and transactions may delete all keys. `names` are the
- * command names that those scripts use (S6).
+ * The first command on a command link. Its flags tell the slave that the gateway acknowledges replies (`HEARD`, see
+ * `gateway/heard.ts`), fetches long replies in parts (`PARTS`), and lets scripts and transactions delete all keys
+ * (`FLUSH`). `names` lists the renamed commands, which also apply inside scripts (S6).
  */
 export const greetingOf = (
   { id, start }: GatewayName,

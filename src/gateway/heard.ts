@@ -1,13 +1,13 @@
 /**
- * Acknowledges answers to partitions. An answer may be the only remaining copy of its data, as with GETDEL. A partition
- * keeps such answers until the gateway says that it has them (protocol E10).
+ * Acknowledges replies, so that slaves can drop them from their reply caches. A reply may be the only remaining copy of
+ * its data, as with GETDEL, so a partition caches such replies until the gateway acknowledges them (protocol E10).
  *
  *     GETDEL 7 ──► "a"     GETDEL 8 ──► "b"     … a second later:   PIAZZA HEARD partition 8
  *
- * Answers arrive in the order of their numbers, unless a write must be sent again. So an acknowledgement is cumulative.
- * It must not cover a write that may be sent again, whose answer would then be forgotten.
+ * Replies arrive in sequence-number order, unless a write must be resent, so acknowledgements are cumulative. An
+ * acknowledgement must not cover a write that may be resent, because the slave would drop that write's reply.
  *
- * The reply to HEARD is ignored. A slave that does not know the command keeps no such answers either.
+ * The reply to HEARD is ignored: a slave that is too old to know the command has no reply cache either.
  */
 import { after, type Instant } from '../common/time.ts';
 import { earlier, type Forward, type Lane, type State } from './state.ts';
@@ -16,7 +16,7 @@ import { earlier, type Forward, type Lane, type State } from './state.ts';
 const TELL_EVERY_MS = 1_000;
 const UNTOLD_BYTES_MAX = 4 << 20;
 
-/** The overhead of a kept answer at the slave, in bytes. */
+/** The overhead of a cached reply at the slave, in bytes. */
 const ANSWER_COST = 300;
 
 const PLUS = 0x2b;
@@ -24,7 +24,8 @@ const O = 0x4f;
 const K = 0x4b;
 
 /**
- * Any answer but OK may be kept, even a number or null: a script can return anything for the data that it has removed.
+ * OK is the only reply that needs no acknowledgement. The slave may cache any other, even a number or null, since a
+ * script can return deleted data in any form.
  */
 const isOk = (raw: Buffer): boolean => raw.length === 5 && raw[0] === PLUS && raw[1] === O && raw[2] === K;
 
@@ -47,7 +48,8 @@ function tellSoon(state: State, lane: Lane, at: Instant): void {
 }
 
 /**
- * Schedules another acknowledgement, since the last one may have been lost with a link or an owner, or not been sent.
+ * Schedules another acknowledgement. The last one may not have been sent, or may have been lost when a link broke or
+ * the owner changed.
  */
 export function tellAgain(state: State, lane: Lane, now: Instant): void {
   if (lane.kept > 0 && !lane.lost) tellSoon(state, lane, after(now, TELL_EVERY_MS));
@@ -63,6 +65,6 @@ export function takeUntold(state: State, now: Instant): readonly Lane[] {
   return lanes;
 }
 
-/** The number up to which no write will be sent again. */
+/** The sequence number up to which no write will be resent. */
 export const heardUpTo = ({ sent, returned, nextNumber, heard }: Lane): number =>
   sent === 0 && returned.length === 0 ? nextNumber - 1 : heard;

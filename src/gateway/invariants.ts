@@ -70,7 +70,7 @@ function checkQueues(state: State, lane: Lane, see: (forward: Forward) => void):
   }
 }
 
-/** Commands that came first have the earliest deadlines. */
+/** Whether the commands are in arrival order, which is the same as the order of their deadlines. */
 const isInOrder = (queued: readonly Forward[]): boolean =>
   queued.every((forward, place) => place === 0 || (queued[place - 1]?.deadline ?? 0) <= forward.deadline);
 
@@ -107,7 +107,10 @@ function checkReaders(state: State): void {
   invariant(count <= state.config.readersMax, 'more readers are remembered than may be');
 }
 
-/** If a follower answers the client's reads of this partition, a command in the lane could be overtaken. */
+/**
+ * Checks that a client with a command in a partition's lane (its queue to the owner) does not also read that partition
+ * from a follower. Those reads could overtake the command.
+ */
 function checkNotAtFollower(state: State, { client, answered, lane }: Forward): void {
   const places = state.readers.get(client);
   if (answered || lane === undefined || places === undefined || places === AT_OWNERS) return;
@@ -117,7 +120,7 @@ function checkNotAtFollower(state: State, { client, answered, lane }: Forward): 
   );
 }
 
-/** A lane with nothing in flight must have something to wait for. */
+/** Checks that a blocked lane with nothing in flight will be woken: by its retry timer, or when its link opens. */
 function checkReason(state: State, lane: Lane): void {
   const { retryAt } = lane;
   const isWatched = retryAt !== undefined && state.retryAt !== undefined && state.retryAt <= retryAt;

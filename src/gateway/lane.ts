@@ -1,15 +1,16 @@
 /**
- * Lanes: keep the order of a partition's commands through refusals, broken links and a change of owner.
+ * A lane is the gateway's queue of commands for one partition. It keeps them in order through refusals, broken links
+ * and changes of owner.
  *
  *              command: straight to the link, in flight
  *        ┌──────────────────────────────────────────────────────┐
  *        │  OPEN   ── refusal · link closed · owner changed ──► BLOCKED
- *        │   ▲                                                     │  in flight runs out: answered, or `returned`
+ *        │   ▲                                                     │  commands in flight: answered, or `returned`
  *        │   └── RESUME, returned, waiting ◄── a reason to try ◄───┘  new commands: `waiting`
  *
- * When a slave has refused a command of a partition, it refuses every later one on that link until it reads `PIAZZA
- * RESUME partition`. So whatever was in flight behind a refusal comes back too, in order, and nothing overtakes. RESUME
- * is sent each time a lane opens, and only when none of its commands are in flight.
+ * When a slave has refused a command for a partition, it refuses that partition's later commands on the same link until
+ * it reads `PIAZZA RESUME partition`. So all commands in flight behind a refused one are refused too, in order, and
+ * none can overtake it. RESUME is sent each time a lane opens, and only when the lane has no commands in flight.
  *
  * A slave has a second link for large commands, so that small ones need not wait for them. A lane uses one of the two
  * at a time. If its next command belongs on the other link, the lane is blocked until nothing is in flight.
@@ -22,7 +23,7 @@
  * Sequence numbers are implicit. Both ends derive a write's number from its position on the link, and from the number
  * in RESUME. Only a resent write is preceded by its number, in `AGAIN`.
  *
- * Commands are made elsewhere. Answers and other effects are collected in the state.
+ * Answers and other effects are collected in `state.effects`.
  */
 import { extended } from '../common/busy.ts';
 import type { Deque } from '../common/util/deque.ts';
@@ -66,7 +67,7 @@ import {
 /** The fields of a command that the gateway sends itself, on behalf of no client. */
 const OWN = { request: -1, client: -1, write: false };
 
-/** Whether a command may have been done, although its answer is not known. */
+/** Whether an earlier attempt of the command may have taken effect, with an unknown result. */
 const isDoubtful = ({ refusal }: Forward): boolean => refusal !== undefined && isUncertain(refusal);
 
 /** Answers a command. If it is the last pending part of a split command, the whole command is answered, too. */
@@ -90,7 +91,7 @@ export function answer(state: State, forward: Forward, raw: Buffer): void {
   if (merge.pending === 0) state.effects.push(merge.whole);
 }
 
-/** Answers a command that will not be sent any more. */
+/** Fails a command that will not be sent or retried any more. */
 export function giveUp(state: State, forward: Forward): void {
   const { lane, refusal } = forward;
   if (refusal !== undefined && isDoubtful(forward)) answer(state, forward, refusal);
@@ -120,8 +121,8 @@ export const isOver = (state: State, forward: Forward, now: Instant): boolean =>
   now >= overdueAt(state, forward);
 
 /**
- * Like `enter`, for a command that is already counted in `live`. It keeps its deadline, and may be older than others in
- * the lane.
+ * Like `enter`, for a command that is already counted in `state.live`. The command keeps its deadline, so it may be
+ * older than other commands in the lane.
  */
 export function reenter(state: State, lane: Lane, forward: Forward, now: Instant): void {
   if (isOver(state, forward, now)) giveUp(state, forward);
@@ -153,9 +154,7 @@ function sendOrQueue(state: State, lane: Lane, forward: Forward, now: Instant): 
 const isLarge = ({ config }: State, { bytes, scripts, isTransaction }: Forward): boolean =>
   scripts.reduce((sum, { text }) => sum + text.length, bytes.length) > config.largeBytes && !isTransaction;
 
-/**
- * Commands are queued in the order of arrival, which is also that of their deadlines. So only the first can be overdue.
- */
+/** Queues a command in arrival order, which is also deadline order. So timeouts only need to check the queue's head. */
 function queue(state: State, waiting: Deque<Forward>, forward: Forward): void {
   waiting.insert(forward, ({ deadline }) => deadline > forward.deadline);
   // A queued command expires at its own deadline. While it was in flight, only the later timeout for a silent slave
@@ -230,7 +229,7 @@ function sendQueued(state: State, lane: Lane, link: Link): void {
 const ownCommand = (deadline: Instant, word: string, ...numbers: readonly number[]): Forward =>
   ownForward(deadline, encodeCommand(['PIAZZA', word, ...numbers.map(String)]));
 
-/** Our own commands count as answered from the beginning: their replies are ignored, like those of tombstones. */
+/** Creates a command that the gateway sends for itself. It starts out marked as answered, so its reply is ignored. */
 function ownForward(deadline: Instant, bytes: Buffer): Forward {
   const forward = newForward({ deadline, bytes, ...OWN }, undefined, undefined);
   forward.answered = true;
@@ -253,7 +252,7 @@ export function tellHeard(state: State, now: Instant): void {
   }
 }
 
-/** Sends a command of the gateway's own on the usual link to the owner, if that is open. */
+/** Sends one of the gateway's own commands on the owner's small-command link. Does nothing if that link is closed. */
 export function tellOwner(state: State, partition: Partition, bytes: Buffer, now: Instant): void {
   const owner = state.view && ownerOf(state.view, partition);
   const link = owner && state.links.get(owner.slave);
@@ -305,7 +304,7 @@ function noteShortage(lane: Lane, { number }: Forward, raw: Buffer, now: Instant
     lane.shortage = { since: now, epoch: lane.epoch };
 }
 
-/** Whether the slave did not know the outcome of a write, and can be asked again. */
+/** Whether the reply says that a write's outcome is still unknown, so that resending the write may reveal it. */
 const isOpenFor = ({ number }: Forward, raw: Buffer): boolean => number > 0 && isOpenQuestion(raw);
 
 /**
@@ -400,7 +399,7 @@ function noteLoss(forward: Forward, link: Link): boolean {
 
 /**
  * The commands that must not be resent: WATCHes that were sent, reads that the same client followed with a write to the
- * same partition, and commands that were in flight when two different slaves were lost.
+ * same partition, and commands that were in flight when two different slaves failed.
  */
 function unrepeatableOf(broken: readonly Forward[], left: number, link: Link): ReadonlySet<Forward> {
   const found = new Set<Forward>();
@@ -415,7 +414,9 @@ function unrepeatableOf(broken: readonly Forward[], left: number, link: Link): R
   return found;
 }
 
-/** Answers a command that has been in flight for too long. It stays in the link's queue as a tombstone. */
+/**
+ * Fails a command that has been in flight too long. It stays in the link's queue, so that later replies still match.
+ */
 export const expire = (state: State, forward: Forward): void => {
   answer(state, forward, unanswered(forward, state.isStopping ? 'gateway-stopped' : 'slave-silent'));
 };

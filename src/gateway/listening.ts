@@ -1,11 +1,12 @@
 /**
- * Makes the slaves report changed keys to the gateway while a client wants to hear of them. Reporting has a cost, so it
- * is off otherwise.
+ * Makes the slaves report changed keys to the gateway while any client needs such notifications. Reporting has a cost,
+ * so it is off otherwise.
  *
  *     off ── a client asks ──► asking ── all connected slaves agree ──► on ── no client is left ──► off
  *
- * The client's command waits until the slaves report, so that it misses no change after its answer. When a slave
- * connects or disconnects, changes may have been missed, so everything that clients have cached is void.
+ * The client's subscribing command is answered only once the slaves are reporting, so the client misses no change after
+ * the reply. When a slave connects or disconnects, changes may have been missed, so all client-side caches are
+ * invalidated.
  */
 import type { SlaveId } from '../common/ids.ts';
 
@@ -43,7 +44,7 @@ export class Listening {
     this.#look();
   }
 
-  /** Stops waiting for slaves that have not agreed yet. */
+  /** Stops waiting for slaves that have not yet confirmed that they report changes. */
   hurry(): void {
     if (this.#stage === 'off') return;
     this.#stage = 'on';

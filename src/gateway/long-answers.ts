@@ -15,13 +15,13 @@ import type { Routed } from './route.ts';
 const PLUS = 0x2b;
 const ANNOUNCEMENT = /^\+PARTS (\S+) (\S+)\r\n$/;
 
-/** `[where the next part begins, how many elements there are in all, these elements]` */
+/** The header of a part. A part is the array `[where the next part begins, total element count, elements]`. */
 const PART = /^\*3\r\n:(\d+)\r\n:(\d+)\r\n/;
 const PART_HEAD_BYTES_MAX = 64;
 
 const hasLeft = new Failure('ERR the client has left');
 
-/** The most retries of a command whose slave dies while it answers. */
+/** The maximum number of retries of a command whose slave dies before all parts are fetched. */
 const AGAIN_MAX = 5;
 
 interface Asking {
@@ -29,7 +29,7 @@ interface Asking {
   readonly command: Routed;
   /** Whether this is still the client's latest command. If not, a retry could see the effects of later commands. */
   readonly isLatest: () => boolean;
-  /** Encodes a command whose answer has the form that the client wants. */
+  /** Encodes a request so that the slave replies in the client's RESP version. */
   readonly encode: (words: readonly string[]) => Buffer;
 }
 

@@ -3,8 +3,9 @@
  *
  * A read cannot be resent if a write follows it, because it might then see that write (E8). Two rules avoid this case:
  *
- *     a write while reads are open    waits for their answers
- *     a read while writes are open    goes as a transaction, so it is numbered and its answer is kept. It would wait for them anyway
+ *   - A write behind unanswered reads waits for their replies.
+ *   - A read behind unanswered writes is wrapped in a transaction, so that it gets a sequence number and its reply is
+ *     cached. This adds no delay, since the read would wait for those writes anyway.
  *
  * A partition's reply cache holds only a limited number of short replies (E7). So a read whose reply is likely to be
  * long is not wrapped. And while the gateway has many writes in flight, a client's next write waits for its earlier
@@ -45,7 +46,9 @@ export class OpenReads {
   #reads = 0;
   #writes = 0;
   #isHeldBack = false;
-  /** The client's last write got NOREPLICAS, and so would a numbered read. */
+  /**
+   * Set if the client's last write got NOREPLICAS. A read that is wrapped in a transaction would get that error too.
+   */
   #lacksReplicas = false;
 
   constructor(client: Pausable, kept: KeptCount) {
@@ -65,8 +68,8 @@ export class OpenReads {
   }
 
   /**
-   * Whether this read is sent as a transaction. A read that lists elements never is, since its answer may come in
-   * parts.
+   * Whether to wrap this read in a transaction. Reads that list elements are never wrapped, since their replies may
+   * come in parts.
    */
   isNumbered(spec: CommandSpec): boolean {
     if (this.#lacksReplicas || spec.group === 'search') return false;
@@ -78,14 +81,16 @@ export class OpenReads {
     return after(this.#onRead, ticket);
   }
 
-  /** `isKept` means that the answer may be something other than OK, so that the partition keeps it. */
+  /**
+   * Tracks a forwarded write. `isKept`: the reply may be something other than OK, and so needs room in the reply cache.
+   */
   write(ticket: Ticket, isKept: boolean): Ticket {
     this.#writes += 1;
     if (isKept) this.#kept.open += 1;
     return after(isKept ? this.#onKept : this.#onWritten, ticket);
   }
 
-  /** Notes how long the answers to this read are. */
+  /** Wraps a read's ticket to record whether the reply is too long for the reply cache. */
   measuring(spec: CommandSpec, ticket: Ticket): Ticket {
     return {
       answer: (reply) => {

@@ -1,12 +1,14 @@
 /**
- * Overdue commands: after the request timeout every command is answered, whatever happens later.
+ * Request timeouts: a command that has no reply after the request timeout is answered with an error.
  *
- *    arrived ───── requestTimeout ─────► answered; in flight it leaves a tombstone ───── the same again ─────► drop
+ *    arrived ───── requestTimeout ─────► answered; in flight it leaves a tombstone ── requestTimeout ──► link closed
  *
- * A waiting command gets its last refusal, or CLUSTERDOWN, since nothing was done. The same is true of a read in
- * flight, but a write in flight is UNCERTAIN. A search for overdue commands looks at all commands, so it does not run
- * for each deadline: `deadlineAt` says when the next search is due. No command is overdue while a slave is busy, nor
- * for a timeout after that (B2).
+ * A queued command gets its last refusal, or CLUSTERDOWN, since it had no effect. A read in flight gets CLUSTERDOWN
+ * too, but a write in flight gets UNCERTAIN. A command that times out in flight stays in its link's queue as a
+ * "tombstone", which absorbs the late reply.
+ *
+ * Finding overdue commands means scanning all commands, so there is no timer per deadline: `deadlineAt` says when the
+ * next scan is due. No command times out while a slave is busy, nor for one request timeout afterwards (B2).
  */
 import { extended } from '../common/busy.ts';
 import type { Deque } from '../common/util/deque.ts';
@@ -15,11 +17,11 @@ import { expire, giveUp, isOver, overdueAt } from './lane.ts';
 import { expireReadLinks } from './readers.ts';
 import { earlier, type Forward, type Link, PAUSE_MIN_MS, type State } from './state.ts';
 
-/** The least time between two searches, so that a burst of deadlines costs one search instead of a thousand. */
+/** The minimum time between two scans, so that a burst of deadlines costs one scan instead of a thousand. */
 export const DEADLINE_GRAIN_MS = 10;
 
 export function expireOverdue(state: State, now: Instant): void {
-  // First, because reads at a silent follower are passed on to the lanes.
+  // Read links come first, because reads that time out at a follower are moved to the queues that are checked below.
   let next = expireReadLinks(state, now);
   for (const lane of state.troubled) {
     // Queued commands wait behind those in flight, so they do not expire while the slave keeps answering. Refusals do
@@ -33,7 +35,7 @@ export function expireOverdue(state: State, now: Instant): void {
   state.deadlineAt = next === undefined ? undefined : later(next, after(now, DEADLINE_GRAIN_MS));
 }
 
-/** A queue is in the order of arrival, and so are the deadlines. So only the first command can be overdue. */
+/** Fails a queue's overdue commands. The queue is in deadline order, so only its head needs checking. */
 function expireQueue(
   state: State,
   queue: Deque<Forward>,
@@ -49,12 +51,12 @@ function expireQueue(
 }
 
 /**
- * Commands in flight are not in the order of their deadlines, because one that waited in a lane is sent after younger
- * ones. If a tombstone is still there after another timeout, the link is closed: a stuck slave must not be sent more
- * and more.
+ * Fails a link's overdue commands. All must be checked: they are not in deadline order, because a command that was
+ * queued is sent after younger ones. If a tombstone is still there after a second timeout, the link is closed, so that
+ * commands do not pile up at a stuck slave.
  *
- * A slave answers in the order of the commands. If it goes on answering, it is busy but not stuck, and each answer
- * brings it closer to the next command. So only silence counts.
+ * A slave replies in command order, so a slave that keeps replying is busy but not stuck. Commands therefore time out
+ * only if the whole link is silent.
  */
 function expireInflight(
   state: State,

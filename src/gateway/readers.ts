@@ -5,17 +5,17 @@
  *    a client's first read of a partition                                                              ▼
  *                     └── or its first command is for the owner only ───────────────────────────► AT THE OWNER
  *
- * A *reader* stands for one client's reads of one partition. They all go to one place, so the client never sees the
- * data go back in time: a follower shows only what is committed, and the owner has all of that. Going from the owner back
- * to a follower could be a step back in time, so a reader stays at the owner as long as the connection lasts. This does not
- * apply where every member answers as strongly as the owner. There a client goes back as soon as it has no unanswered
- * commands at the owner.
+ * A *reader* represents one client's reads of one partition. These reads all go to the same replica, so the client
+ * never sees data go back in time. Moving from a follower to the owner is safe, since a follower shows only committed
+ * data. Moving back could return older data, so a reader stays at the owner until its connection closes. The exception
+ * is a replication protocol whose follower reads are linearizable: there a reader returns to a follower as soon as it
+ * has no unanswered commands at the owner.
  *
- * A reader that moves to the owner takes its unanswered reads along. They enter the owner's lane in order, before any
- * later command, and the follower's late replies are ignored. Asking twice does no harm, since they are reads. So a
- * client's commands to one partition keep their order, and it reads its own writes.
+ * When a reader moves to the owner, its unanswered reads are resent there. They enter the partition's lane (its queue
+ * to the owner) in order, before any later command, and the follower's late replies are ignored. Repeating a read does
+ * no harm. So a client's commands to one partition keep their order, and the client reads its own writes.
  *
- * Reads at followers use links of their own. How lanes work is not known here.
+ * Reads at followers use separate links.
  */
 import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant } from '../common/invariant.ts';
@@ -54,7 +54,7 @@ export function enterOrAsk(state: State, lane: Lane, forward: Forward, now: Inst
   enter(state, lane, forward, now);
 }
 
-/** Keeps the reader at the owner until this command is answered, so that the client's next commands come after it. */
+/** Pins the reader to the owner until this command is answered, so that later reads cannot overtake the command. */
 function stayFor(reader: Reader, forward: Forward): void {
   forward.reader = reader;
   reader.atOwner += 1;
@@ -65,13 +65,13 @@ function goBack(state: State, reader: Reader, client: number, now: Instant): voi
   if (mayGo && now >= reader.backAt) reader.link = chooseLink(state, client, reader.lane);
 }
 
-/** The follower does not answer, so the reader moves to the owner. It will be some time before it tries a follower again. */
+/** Moves a reader whose follower has refused a read to the owner, for at least `REST_MS`. */
 function leaveCopy(state: State, reader: Reader, now: Instant): void {
   reader.backAt = after(now, REST_MS);
   moveToOwner(state, reader, now);
 }
 
-/** Undefined if the client reads everything at the owners. */
+/** Finds or creates the client's reader for this partition. Returns undefined if the client reads only from owners. */
 function readerOf(state: State, client: number, lane: Lane, now: Instant): Reader | undefined {
   const places = state.readers.get(client) ?? new Map<Partition, Reader>();
   if (places === AT_OWNERS) return undefined;
@@ -87,7 +87,7 @@ function readerOf(state: State, client: number, lane: Lane, now: Instant): Reade
   return reader;
 }
 
-/** There is no room for another reader. From now on this client reads everything at the owners. */
+/** Makes the client read only from owners from now on. Called when the limit on readers is reached. */
 function crowdOut(state: State, client: number, places: ReadonlyMap<Partition, Reader>, now: Instant): void {
   for (const reader of places.values()) moveToOwner(state, reader, now);
   state.readersCount -= places.size;
@@ -95,8 +95,8 @@ function crowdOut(state: State, client: number, places: ReadonlyMap<Partition, R
 }
 
 /**
- * Chooses the member that a client reads from: the slave in this process, or else in turn by client and partition.
- * Undefined means the owner.
+ * Chooses the replica that a client reads from: the slave in this process if possible, otherwise round-robin by client
+ * and partition. Returns undefined for the owner.
  */
 function chooseLink(state: State, client: number, lane: Lane): ReadLink | undefined {
   const { near } = state.config;
@@ -139,7 +139,7 @@ function moveToOwner(state: State, reader: Reader, now: Instant): void {
   for (const asked of link.inflight) if (asked.reader === reader) takeBack(state, asked, now);
 }
 
-/** Takes a read back from a follower. The follower's reply will be ignored. */
+/** Reroutes a read that was sent to a follower to the owner. The follower's reply will be ignored. */
 function takeBack(state: State, asked: Asked, now: Instant): void {
   const { reader, forward } = asked;
   if (forward === undefined) return;
@@ -187,7 +187,7 @@ function hangUp(state: State, slave: SlaveId, now: Instant): void {
   state.effects.push({ kind: 'hang-up', slave });
 }
 
-/** Closes the links to followers that have been silent for too long. Returns when to look again. */
+/** Closes the links to followers that have been silent for too long. Returns when the next check is due. */
 export function expireReadLinks(state: State, now: Instant): Instant | undefined {
   let next: Instant | undefined;
   for (const { slave, inflight } of state.readLinks.values()) {
@@ -199,7 +199,7 @@ export function expireReadLinks(state: State, now: Instant): Instant | undefined
   return next;
 }
 
-/** The client's connection is closed. */
+/** Drops the readers of a client whose connection has closed. */
 export function forgetReaders(state: State, client: number): void {
   const places = state.readers.get(client);
   if (places !== undefined && places !== AT_OWNERS) state.readersCount -= places.size;

@@ -1,8 +1,9 @@
 /**
- * Reads slaves' refusals, and writes our own, as RESP bytes.
+ * Parses the error replies of slaves, and encodes the gateway's own errors, as RESP bytes.
  *
- * Four refusals make a lane wait. Each is definite (W2): nothing was done and nothing will be, so any command may be
- * sent again. After UNCERTAIN a write may be sent again, too, because it is numbered (E1). Any other error is the answer.
+ * A "refusal" is MOVED, TRYAGAIN, CLUSTERDOWN or NOREPLICAS. It guarantees that the command has had no effect and never
+ * will (W2), so the gateway waits and retries. A write may also be retried after UNCERTAIN, because its sequence number
+ * prevents duplicates (E1). Any other error is passed to the client.
  */
 import {
   causeOf,
@@ -18,7 +19,7 @@ import type { Failure } from '../common/reply.ts';
 
 const MINUS = 0x2d;
 const LONGEST_WORD = 'CLUSTERDOWN'.length;
-/** The first bytes of an error that suffice to recognize a refusal. */
+/** The number of leading bytes of an error that suffice to recognize a refusal. */
 const TELLING_BYTES = 32;
 const UNCERTAIN = Buffer.from('-UNCERTAIN ', 'latin1');
 
@@ -33,13 +34,15 @@ export function refusalOf(raw: Buffer, write: boolean): Refusal | undefined {
 
 const errorReply = ({ text }: Failure): Buffer => Buffer.from(`-${text}\r\n`, 'latin1');
 
-/** A definite fault as an error reply. Without a cause it has the usual text of its code. */
+/**
+ * Encodes an error that guarantees that the command had no effect. Without a cause, the code's default text is used.
+ */
 export const failure = (...of: Parameters<typeof fault>): Buffer => errorReply(fault(...of));
 
 /** The error reply to a write whose outcome is not known. */
 export const unknown = (cause: UncertainCause): Buffer => errorReply(uncertain(cause));
 
-/** Why the outcome of a write is not known. Undefined for any other reply. */
+/** The cause named in an UNCERTAIN error. Undefined for any other reply. */
 export const causeIn = (raw: Buffer): UncertainReason | undefined =>
   isUncertain(raw) ? causeOf(textIn(raw)) : undefined;
 
@@ -51,15 +54,18 @@ const isLost = (raw: Buffer): boolean => causeIn(raw) === 'answer-lost';
 export const isOpenQuestion = (raw: Buffer): boolean => isError(raw) && isUncertain(raw) && !isLost(raw);
 
 /**
- * Adds the cause to an UNCERTAIN error for a client. Earlier slaves never name it, and current ones not always (`LOST`
- * in `fault.ts`).
+ * Adds the cause's name to an UNCERTAIN error for a client. Slaves of earlier versions never include the name, and
+ * current slaves omit it in one case (`LOST` in `fault.ts`).
  */
 export const namingCause = (raw: Buffer): Buffer =>
   isUncertain(raw) ? Buffer.from(`-${withCause(textIn(raw))}\r\n`, 'latin1') : raw;
 
 const LOST = unknown('answer-lost');
 
-/** Restores the exact old text of `answer-lost`, since clients that number their own writes may match on that text. */
+/**
+ * Gives an `answer-lost` error the exact text that earlier versions sent, since clients that use `PIAZZA ONCE` may
+ * match on that text.
+ */
 export const forNumbering = (raw: Buffer): Buffer => (isLost(raw) ? LOST : raw);
 
 /**

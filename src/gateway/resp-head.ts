@@ -1,8 +1,8 @@
 /**
  * Parses the few forms of RESP2 that the gateway must look into. Everything else passes through as bytes.
  *
- * The functions return undefined for anything that does not have exactly the expected form. They look into single
- * replies; `redis/protocol/scanner.ts` cuts these out of the stream.
+ * The functions return undefined for anything that does not have exactly the expected form. Each parses one complete
+ * reply; `redis/protocol/scanner.ts` splits the stream into replies.
  */
 export interface Head {
   /** The announced length: bytes of a string or elements of an array; -1 for null. */
@@ -11,7 +11,7 @@ export interface Head {
   readonly end: number;
 }
 
-/** A sign, at most nine digits, and the end of the line. */
+/** The maximum length of a header: a type byte, up to nine digits, and CRLF. */
 const HEAD_BYTES_MAX = 12;
 
 /** Reads `$12\r\n`, `*3\r\n` or `$-1\r\n` at `start`. */
@@ -21,7 +21,7 @@ export function headOf(raw: Buffer, start: number, mark: '$' | '*'): Head | unde
   return { length: Number(found[2]), end: start + found[0].length };
 }
 
-/** The elements of an array of bulk strings and nulls, if it is one of exactly `count`. */
+/** Parses an array of exactly `count` bulk strings or nulls. */
 export function bulksOf(raw: Buffer, count: number): readonly (Buffer | undefined)[] | undefined {
   const array = headOf(raw, 0, '*');
   if (array?.length !== count) return undefined;

@@ -1,12 +1,12 @@
 /**
  * Routing: finds the partitions that a command concerns.
  *
- *    GET k            ► one lane, with the client's own bytes
+ *    GET k            ► one partition; the bytes are forwarded unchanged
  *    MGET a b c       ► one part for each slot, newly encoded; `merge.ts` combines the answers
- *    MSET a 1 b 2     ► CROSSSLOT if a and b are in different partitions, since it must be atomic and could not be
+ *    MSET a 1 b 2     ► CROSSSLOT if a and b are in different partitions, since the write could not be atomic
  *
- * A slave of the version before accepts only keys of one slot in a command, so a command is split by slot, not by partition.
- * Owners and lanes are not known here.
+ * Commands are split by slot rather than by partition, because a slave of the previous version accepts only one slot
+ * per command. Finding each partition's owner is left to the gateway's state machine.
  */
 import { carrying, type Extras } from '../redis/commands/piazza/elsewhere.ts';
 import { crossSlot } from '../redis/commands/errors.ts';
@@ -54,21 +54,21 @@ export type Routed =
       readonly form: Form;
       readonly parts: readonly RoutedPart[];
     }
-  /** Counts the keys of a database on the whole ring. `database` defaults to 0. */
+  /** Counts the keys of a database in all partitions. `database` defaults to 0. */
   | {
       readonly kind: 'dbsize';
       readonly request: number;
       readonly bytes: Buffer;
       readonly database?: number;
     }
-  /** Part of a backup. */
+  /** A `PIAZZA SNAPSHOT` command, which a backup sends. */
   | {
       readonly kind: 'snapshot';
       readonly request: number;
       readonly partition: Partition;
       readonly bytes: Buffer;
     }
-  /** Part of a long answer, or of an archive. */
+  /** A request to a specific slave, for a part of a long reply or for log data to archive. */
   | {
       readonly kind: 'part';
       readonly request: number;
@@ -83,8 +83,8 @@ export const naming = (scripts: readonly NamedText[], routed: Routed | Failure):
   routed instanceof Failure || routed.kind !== 'single' ? routed : { scripts, ...routed };
 
 /**
- * Restricts a command to the owner. A blocked client needs this: it is woken by a change at the owner, and would sleep
- * on if a lagging replica found nothing.
+ * Restricts a command to the partition's owner. A blocked client's retry needs this: the client is woken by a change at
+ * the owner, and would block again if a lagging replica did not have that change yet.
  */
 export const atOwner = (routed: Routed): Routed =>
   routed.kind === 'single' ? { isForOwner: true, ...routed } : routed;
@@ -112,8 +112,8 @@ const isTooLargeYet = ({ bytes }: { readonly bytes: Buffer }): boolean =>
   (bytes.length > EARLIER_BYTES_MAX || (headOf(bytes, 0, '*')?.length ?? 0) > EARLIER_WORDS_MAX);
 
 /**
- * Below feature version 4, refuses commands that only upgraded slaves accept. One slave might run such a command, and
- * the next answer its retry with "nothing was done".
+ * Refuses commands that are too large for slaves below feature version 4. Otherwise an upgraded slave might run such a
+ * command, and after a failover an older slave would reject the retry, wrongly implying that it had no effect.
  */
 export const refusalOfEarlier = (routed: Routed): Failure | undefined =>
   (routed.kind === 'split' ? routed.parts.some(isTooLargeYet) : isTooLargeYet(routed))
@@ -121,8 +121,8 @@ export const refusalOfEarlier = (routed: Routed): Failure | undefined =>
     : undefined;
 
 /**
- * Routes a command of kind `read` or `write` that has passed `checkCommand`. `keys` decides where it runs if the
- * command names no keys itself. The answer will carry the number `request`.
+ * Routes a command of kind `read` or `write` that has passed `checkCommand`. If given, `command.keys` decides where the
+ * command runs; this serves commands that name no keys. The answer will carry the number `request`.
  */
 export function route(
   request: number,
@@ -192,10 +192,10 @@ export function routeStep(
   };
 }
 
-/** Larger pages would make other clients wait. */
+/** The maximum number of keys in a page of `PIAZZA SCAN`. Larger pages would make other clients wait. */
 export const PAGE_KEYS_MAX = 10_000;
 
-/** `PIAZZA SCAN cursor count`; `args` are the last two words as text. */
+/** Routes `PIAZZA SCAN cursor count`. `args` holds the cursor and the count. */
 export function routeScan(
   request: number,
   args: readonly [string, string],
@@ -217,7 +217,10 @@ export function routeScan(
   };
 }
 
-/** `PIAZZA SNAPSHOT word partition …`: goes to the partition's owner as it came (`slave/serving/backup/snapshots.ts`). */
+/**
+ * Routes `PIAZZA SNAPSHOT subcommand partition …`, unchanged, to the partition's owner
+ * (`slave/serving/backup/snapshots.ts`).
+ */
 export function routeSnapshot(
   request: number,
   words: readonly Buffer[],

@@ -79,7 +79,10 @@ export interface Caller {
   readonly partitions?: number;
 }
 
-/** The keys that decide where a script runs. If it needs no keys, its reply and the messages that it publishes. */
+/**
+ * Returns the keys that decide where a script runs. A script that touches no keys is run right here; the result is then
+ * its reply and the messages that it publishes.
+ */
 export function placeOf(
   { spec, args }: Part,
   scripts: Interpreter,

@@ -18,7 +18,7 @@ const LARGE_COMMANDS = 16;
 
 const FORGET = encodeCommand(['PIAZZA', 'SCRIPT']);
 
-/** What has to be sent on this link in front of a command that names these scripts. */
+/** The `PIAZZA SCRIPT` commands that must be sent on this link before a command that refers to these scripts. */
 export function textsFor(
   link: Pick<Link, 'scripts' | 'scriptBytes'>,
   named: readonly NamedText[],

@@ -2,10 +2,11 @@
  * Sends the commands of a backup (`PIAZZA SNAPSHOT`), and requests for the parts of long answers, over the link for
  * large commands. A backup command goes to the owner of the partition that it names.
  *
- * So nobody waits behind a page of a backup, and no backup waits behind a write. That matters when slaves hold back
- * writes for a backup: on the usual link, the command that releases them would queue behind those writes. These
- * commands do not use lanes, because their order does not matter. So a refusal is passed on, and the backup's client
- * retries.
+ * This way clients do not wait behind backup pages, and a backup does not wait behind writes. The latter matters when
+ * slaves pause writes for a backup: on the normal link, the command that resumes writes would queue behind them.
+ *
+ * The order of these commands does not matter, so they bypass the per-partition queues (`lane.ts`). As a result the
+ * gateway does not retry them: a refusal is passed on, and the backup client retries.
  */
 import type { Partition, SlaveId } from '../common/ids.ts';
 import type { Instant } from '../common/time.ts';

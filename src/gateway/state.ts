@@ -24,28 +24,31 @@ export interface Config {
   readonly partitions: number;
   /** How long a command may wait for a failover, and how long a slave may take to answer. */
   readonly requestTimeoutMs: number;
-  /** The most unanswered commands of all clients together. Further ones are refused with TRYAGAIN. */
+  /** The limit on unanswered commands of all clients together. Further commands are refused with TRYAGAIN. */
   readonly commandsMax: number;
   /**
    * Which slaves answer reads: the owner, or any member. With `any`, a client's reads of a partition all go to one
    * member.
    */
   readonly readFrom: 'owner' | 'any';
-  /** With `any`: the slave that answers all reads of what it holds, because the gateway runs in its process. */
+  /**
+   * The slave in the gateway's own process. With `readFrom: 'any'`, it answers all reads of the partitions it holds.
+   */
   readonly near?: SlaveId | undefined;
   /**
    * Whether follower reads are as consistent as owner reads. If so, a client may return to a follower after a write.
    */
   readonly areFollowersStrong: boolean;
-  /** Larger commands go over links of their own. */
+  /** The size above which a command is sent on the slave's separate link for large commands. */
   readonly largeBytes: number;
-  /** The most readers that are remembered. Clients beyond that read at the owners. */
+  /** The maximum number of `Reader` records. Clients that would exceed it read only from owners. */
   readonly readersMax: number;
 }
 
 /**
- * Commands are also limited for each connection (1,000), and their bytes for the process (64 MiB). This limit is for
- * what those do not catch: many connections with tiny commands, and commands that are split into thousands of parts.
+ * The limit on unanswered commands. There are also limits per connection (1,000 commands) and per process (64 MiB).
+ * This one covers what they miss: many connections with tiny commands, and commands that are split into thousands of
+ * parts.
  */
 export const COMMANDS_MAX = 500_000;
 
@@ -58,10 +61,10 @@ export const LARGE_BYTES = 256 * 1_024;
 /** The name of a slave's link for large commands. */
 export type LargeLink = Brand<string, 'LargeLink'>;
 
-/** A slave's usual link has the slave's name. */
+/** The name of a command link. A slave's normal link is named by the slave's id. */
 export type LinkName = SlaveId | LargeLink;
 
-/** No slave's name contains a blank. */
+/** The suffix of a `LargeLink`. It cannot collide with a slave id, since ids contain no spaces. */
 const LARGE = ' large';
 
 export const largeLinkOf = (slave: SlaveId): LargeLink => `${slave}${LARGE}` as LargeLink; // Made only here.
@@ -71,7 +74,8 @@ export const isLargeLink = (name: LinkName): name is LargeLink => name.endsWith(
 export const slaveOf = (link: LargeLink): SlaveId => link.slice(0, -LARGE.length) as SlaveId; // Made from an id.
 
 /**
- * A reader takes about a hundred bytes. The limit allows two thousand clients that each read in all of 256 partitions.
+ * The limit on `Reader` records, which take about 100 bytes each. It allows 2,000 clients that each read from 256
+ * partitions.
  */
 export const READERS_MAX = 500_000;
 
@@ -85,7 +89,7 @@ export interface Forward {
   readonly request: number;
   readonly client: number;
   readonly write: boolean;
-  /** A WATCH, an EXEC or a wait, which must stay on the usual link. */
+  /** True for a WATCH, an EXEC or a blocking command. These never use the link for large commands. */
   readonly isTransaction: boolean;
   /** No follower may answer this command. */
   readonly isForOwner: boolean;
@@ -96,20 +100,22 @@ export interface Forward {
   number: number;
   /** Undefined for commands that belong to no partition, such as DBSIZE. */
   readonly lane: Lane | undefined;
-  /** The larger command that this is a part of. */
+  /** The split command that this command is a part of, if any. */
   readonly merge: Merge | undefined;
-  /** The reader that cannot go back to a follower before this is answered. */
+  /** The reader that must stay at the owner until this command is answered. */
   reader: Reader | undefined;
   readonly deadline: Instant;
-  /** The bytes for the slave. They are dropped when the command is answered, so that a tombstone holds none. */
+  /** The encoded command. It is cleared once the command is answered, to free the memory. */
   bytes: Buffer;
   /** The scripts that the command refers to. */
   scripts: readonly NamedText[];
   /** The reply on a timeout: the last refusal, or UNCERTAIN once the command may have taken effect (E9). */
   refusal: Buffer | undefined;
-  /** The slave whose link broke while this was in flight. */
+  /** The first slave whose link broke while this command was in flight. */
   lostAt: SlaveId | undefined;
-  /** A wait whose client has left. It is not sent again, or it would pop an element that nobody gets. */
+  /**
+   * True for a blocking command whose client has left. It is not resent, or it would pop an element that nobody gets.
+   */
   isAbandoned: boolean;
   /**
    * An answered command is never answered again. If still in a link's queue, it is a tombstone, and the late reply is
@@ -131,7 +137,7 @@ export type Form =
   | { readonly kind: 'counts'; readonly database: number }
   | { readonly kind: 'page'; readonly partition: number; readonly partitions: number };
 
-/** Whether the command is part of a scan of the whole ring, which must be complete. */
+/** Whether the command is part of a scan of all partitions. Such a scan must not miss any key. */
 export const isOfRing = ({ kind }: Form): boolean => kind === 'page';
 
 /** A command that is sent in parts. */
@@ -155,8 +161,8 @@ export interface Merge {
 export interface Lane {
   readonly partition: Partition;
   /**
-   * Open: commands go straight to `link`. Blocked: they wait until nothing is in flight and there is a reason to try
-   * again.
+   * If true, commands go straight to `link`. If false, the lane is blocked: commands are queued until nothing is in
+   * flight and a retry is triggered (by a timer, an opened link or a new view).
    */
   open: boolean;
   /** The link in use, or the last one. Everything in flight is on this link. */
@@ -167,11 +173,11 @@ export interface Lane {
   sent: number;
   /** The next write sequence number, higher than any used so far. */
   nextNumber: number;
-  /** All writes up to this number are answered, as far as that follows from the order of the answers (`heard.ts`). */
+  /** The sequence number up to which all writes are known to be answered (`heard.ts`). */
   heard: number;
   /** The number that was last acknowledged to the partition with `PIAZZA HEARD`. */
   told: number;
-  /** The highest number whose answer the partition may be keeping until it is acknowledged. */
+  /** The highest sequence number whose reply the partition may be caching until the gateway acknowledges it. */
   kept: number;
   /** A new write's number is its position on the link plus this offset. */
   offset: number;
@@ -179,7 +185,7 @@ export interface Lane {
   readonly returned: Deque<Forward>;
   /** Commands that were never sent. */
   readonly waiting: Deque<Forward>;
-  /** The epoch of the configuration when the lane was last opened. */
+  /** The partition's epoch when the lane was last opened. */
   epoch: number;
   /** No live slave has all data of the partition, so waiting is useless. */
   lost: boolean;
@@ -187,13 +193,13 @@ export interface Lane {
   hasWaits: boolean;
   /** A command was refused since the lane was last opened. */
   refused: boolean;
-  /** Since when the lane's writes get NOREPLICAS, and in which epoch. */
+  /** The time and the epoch at which the lane's writes began to get NOREPLICAS. */
   shortage: { readonly since: Instant; readonly epoch: number } | undefined;
   /** How long to pause after the next refusal. */
   pauseMs: number;
-  /** When the slave last answered while the lane was waiting for its commands in flight, in order to change links. */
+  /** The time of the slave's last reply while the lane was draining its commands in flight before switching links. */
   drainingAt: Instant;
-  /** When the pause ends. Until then, only a new configuration triggers a retry. */
+  /** When the retry pause ends. Until then, only a new epoch of the partition triggers a retry. */
   retryAt: Instant | undefined;
 }
 
@@ -206,16 +212,16 @@ export interface Reader {
   atOwner: number;
   /** The earliest time to go back to a follower. Only used with `areFollowersStrong`. */
   backAt: Instant;
-  /** Reads sent to the follower that are neither answered nor taken back. */
+  /** The number of reads sent to the follower that are neither answered nor rerouted to the owner. */
   sent: number;
 }
 
 /** A read that was sent to a follower. */
 export interface Asked {
   readonly reader: Reader;
-  /** Undefined if the read was taken back. Its reply is then ignored. */
+  /** The read. Undefined once it has been rerouted to the owner; the follower's reply is then ignored. */
   forward: Forward | undefined;
-  /** When the follower's time for the answer is over. */
+  /** The deadline for the follower's reply. */
   readonly until: Instant;
 }
 
@@ -241,7 +247,7 @@ export interface Link<Sent = Forward, Name = LinkName> {
   outgoingCommands: number;
 }
 
-/** A link on which the slave also answers as a follower. Only reads are sent on it. */
+/** A link for reads only, on which the slave also serves the partitions that it follows. */
 export type ReadLink = Link<Asked, SlaveId>;
 
 export type Effect =
@@ -267,7 +273,7 @@ export type Effect =
    * These partitions have a new owner, or the link to the owner has broken. The waits of blocked clients may be lost.
    */
   | { readonly kind: 'waits-lost'; readonly partitions: readonly Partition[] }
-  /** Close the slave's read link. The reads that were sent there have already been passed on. */
+  /** Close the slave's read link. The reads in flight on it have already been rerouted to the owners. */
   | { readonly kind: 'hang-up'; readonly slave: SlaveId }
   /** Close the slave's link. It was silent for too long, or sent a reply that belongs to no command. */
   | { readonly kind: 'drop'; readonly slave: LinkName };
@@ -281,18 +287,18 @@ export interface State {
   readonly links: Map<LinkName, Link>;
   /** The open read links. */
   readonly readLinks: Map<SlaveId, ReadLink>;
-  /** By client and partition. */
+  /** The readers, by client id and partition. */
   readonly readers: Map<number, Map<Partition, Reader> | typeof AT_OWNERS>;
   readersCount: number;
   /** Blocked lanes with commands in flight or queued. An idle lane may stay here until the next tick. */
   readonly troubled: Set<Lane>;
-  /** The unanswered wait of each client. */
+  /** Each client's unanswered blocking command, by client id. */
   readonly waits: Map<number, Forward>;
   /** The lanes with unacknowledged answers, the size of those answers, and when to acknowledge them (`heard.ts`). */
   readonly untold: Set<Lane>;
   untoldBytes: number;
   tellAt: Instant | undefined;
-  /** How many views have given a partition to another owner. */
+  /** The number of view updates that have changed the owner of some partition. */
   moves: number;
   /** The number of unanswered commands. Each part counts as one. */
   live: number;
@@ -312,8 +318,8 @@ export interface State {
 }
 
 /**
- * The pause after a refusal: 10 ms, doubling to 100. So a short failover takes hardly longer, and a long one does not
- * cause a flood of attempts.
+ * The retry pause after a refusal starts at 10 ms and doubles up to 100 ms. This adds little delay to a short failover,
+ * and avoids a flood of retries during a long one.
  */
 export const PAUSE_MIN_MS = 10;
 export const PAUSE_MAX_MS = 100;
@@ -393,8 +399,8 @@ interface Order {
   readonly isWatch?: boolean | undefined;
   readonly isTransaction?: boolean | undefined;
   /**
-   * The answer must not be older than what the client knows, as for a scan of the whole ring or a blocked client's
-   * read.
+   * Set if only the owner may answer, because a follower's data might be too old. This applies to scans of all keys,
+   * and to reads of blocked clients.
    */
   readonly isForOwner?: boolean | undefined;
   readonly deadline: Instant;

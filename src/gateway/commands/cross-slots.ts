@@ -2,7 +2,8 @@
  * Detects clients that expect a standalone Redis, and get CROSSSLOT errors. Many swallow the error, so the operator
  * must be told.
  *
- * Each minute, a few clients are reported to the leader, each once. A lost report is made up for in the next minute.
+ * Each minute, a few such clients are reported to the leading coordination server, each at most once. A lost report
+ * does no harm, since the client can be reported again in the next minute.
  */
 import { type CrossSlot, withoutPorts } from '../../common/message/cross-slot.ts';
 import { quoted } from '../../common/text/quoted.ts';
@@ -18,11 +19,11 @@ const TOLD_MAX = 10;
 const NAME_BYTES_MAX = 64;
 
 export class CrossSlots {
-  /** The reports of this period, without ports, by connection id. */
+  /** The reports sent in the current period, with port numbers removed, by connection id. */
   readonly #told = new Map<number, string>();
   #periodEnd: Instant = NEVER;
 
-  /** A client's command was answered with this error. Returns what the leader is to be told, if anything. */
+  /** Call this when a client's command has failed with `error`. Returns the report to send to the leader, if any. */
   newsOf(client: Caller, args: readonly Buffer[], error: string, now: Instant): CrossSlot | undefined {
     if (!error.startsWith(crossSlot.text) && !error.startsWith(nonLocalKey.text)) return undefined;
     if (now >= this.#periodEnd) {

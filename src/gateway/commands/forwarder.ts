@@ -62,13 +62,13 @@ export class Forwarder {
     this.#deps = deps;
   }
 
-  /** False while there is no view. */
+  /** Whether the whole cluster supports the feature. False until the first cluster view has arrived. */
   supports(feature: Feature): boolean {
     const view = this.#deps.view();
     return view !== undefined && supports(view, feature);
   }
 
-  /** Like `supports`, false while there is no view. */
+  /** Whether the cluster is known not to support the feature. False until the first cluster view has arrived. */
   lacks(feature: Feature): boolean {
     const view = this.#deps.view();
     return view !== undefined && !supports(view, feature);
@@ -188,7 +188,7 @@ export class Forwarder {
     this.forward(connection, routed, wrap);
   }
 
-  /** `head`: the words before the command, such as PIAZZA ONCE. */
+  /** Runs or forwards a script call. `head` holds the arguments that precede the command, such as PIAZZA ONCE. */
   script(connection: Asker, head: readonly Buffer[], command: Queued, { split, wrap }: PassingOn): void {
     const { scripts, clock, partitions } = this.#deps.options;
     const named = byName(command.args, this.#scripts);

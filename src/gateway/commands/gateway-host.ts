@@ -12,7 +12,7 @@ import type { Input } from '../gateway.ts';
 
 /** Learns from the slaves which keys change. */
 export interface ChangeRelay {
-  /** The gateway's name in its marks (`common/mark.ts`). */
+  /** The name that identifies this gateway in the tags ("marks") on its commands (`common/mark.ts`). */
   readonly name: string;
   /** Whether the slaves report all changed keys. */
   readonly isListening: boolean;
@@ -24,9 +24,9 @@ export interface ChangeRelay {
    * have.
    */
   catchUp(only: SlaveId | undefined, then: () => void): boolean;
-  /** Clients are blocked on these keys, so their changes are needed. */
+  /** Subscribes to changes of these keys, on which clients are blocked. */
   subscribe(keys: readonly Key[]): void;
-  /** No client is blocked any more. */
+  /** Cancels all key subscriptions. Called when no client is blocked any more. */
   unsubscribe(): void;
 }
 
@@ -45,7 +45,7 @@ export interface GatewayHost {
   /** Answers CLUSTER … and KEYRANGE, if the gateway is part of a slave and appears to clients as that slave. */
   readonly clusterReply:
     ((spec: CommandSpec, args: readonly Buffer[], database: number) => Reply) | undefined;
-  /** A client is told that the outcome of a write is not known. */
+  /** Called whenever a client gets an UNCERTAIN error, which says that the outcome of its write is unknown. */
   readonly uncertain?: ((what: Uncertainty) => void) | undefined;
   /** Undefined if users cannot be changed here. */
   readonly changeUsers?: Changing<UsersRequest> | undefined;

@@ -58,8 +58,8 @@ export class Hearing {
   }
 
   /**
-   * Delays a forwarded command's reply until the slave's change report for it has arrived. A write without a mark
-   * (`common/mark.ts`) waits for all pending reports instead.
+   * Delays a forwarded command's reply until the slave's change report for that command has arrived. A write without a
+   * tag to match it with its report (`common/mark.ts`) waits for all pending reports instead.
    */
   reported(expected: Expected, isWrite: boolean, ticket: Ticket): Ticket {
     const isHeld = expected.mark !== undefined || (isWrite && this.#subscribers.tracking.isFollowed);

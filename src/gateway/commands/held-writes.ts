@@ -38,8 +38,8 @@ export class HeldWrites {
   }
 
   /**
-   * Sends the input after all held inputs, so that the answer to an owner's probe cannot overtake a departed client's
-   * UNBLOCK.
+   * Sends the input after all held inputs. Otherwise the gateway's reply to a slave's liveness probe could overtake the
+   * UNBLOCK of a client that has disconnected.
    */
   #tell(input: Input): void {
     this.#held.push(input);
@@ -47,8 +47,8 @@ export class HeldWrites {
   }
 
   /**
-   * A write from a client outside the wave is sent at once, and with it all held writes, since the slaves must commit
-   * anyway.
+   * Holds the writes, or sends them. A write from a client that is not part of the current wave is sent at once. All
+   * held writes go with it, since the slaves must commit anyway.
    */
   #onWrites(input: Input & { readonly kind: 'commands' }): void {
     const now = this.#clock.now();
@@ -76,8 +76,8 @@ export class HeldWrites {
   }
 
   /**
-   * Passes all held inputs to the state machine. Inputs that arrive meanwhile, as after an immediate refusal, are
-   * appended.
+   * Passes all held inputs to the state machine. Inputs that arrive during this call, for example because a write is
+   * refused at once, are passed on after them.
    */
   release(): void {
     if (this.#isReleasing) return;

@@ -3,7 +3,7 @@
  *
  *     BLOCK ─► it waits ─┬─► a delivery: its outcome
  *                        ├─► withdrawn ─► UNBLOCK, DELIVERED ─► no delivery is missing: nil
- *                        └─► the link breaks, the owner changes or has dropped waiters ─► UNBLOCKALL ─► the same
+ *                        └─► the link breaks, the owner changes or has dropped waiters ─► UNBLOCKALL ─► nil, as above
  *
  * After nil the client blocks again, under a new id, if it still wants to (`redis/blocking/blocked-clients.ts`).
  *
@@ -32,16 +32,19 @@ interface Waits {
   readonly partition: Partition;
   /** The open waits by id. Ids only rise. */
   readonly open: Map<number, OpenWait>;
-  /** All deliveries up to this number have come. */
+  /** The sequence number up to which all deliveries have arrived. */
   heard: number;
   /** The bytes of received deliveries that have not been acknowledged to the owner. */
   untoldBytes: number;
   hasTimer: boolean;
-  /** `due` means that it is unknown which clients still wait at the owner, and no UNBLOCKALL has been sent yet. */
+  /**
+   * The state of resynchronization with the owner. `due`: it is unknown which clients still wait there, and an
+   * UNBLOCKALL must be sent. `asked`: the UNBLOCKALL has been sent.
+   */
   doubt: 'none' | 'due' | 'asked';
   /** An UNBLOCKALL is in flight, or will be sent after a pause. */
   isAsking: boolean;
-  /** The ids of withdrawn waits that the next DELIVERED will settle. */
+  /** The ids of cancelled waits. The reply to the next DELIVERED will show whether they were served first. */
   readonly unblocked: number[];
   /** A DELIVERED is in flight. */
   isSettling: boolean;
@@ -51,11 +54,13 @@ interface OpenWait {
   readonly wait: Wait;
   isWithdrawn: boolean;
   /**
-   * Whether the wait's BLOCK has been answered. A resent BLOCK may be answered after later commands, and with an
-   * element.
+   * Whether the wait's BLOCK has been answered. The reply to a resent BLOCK may arrive after the replies to later
+   * commands, and may contain a popped element.
    */
   isBlocked: boolean;
-  /** The reply with which the wait ends once its BLOCK is answered, unless that answer already has a result. */
+  /**
+   * A pending outcome, which the client gets once its BLOCK is answered, unless the reply to BLOCK carries a result.
+   */
   ending: Reply;
 }
 
@@ -64,7 +69,7 @@ const TELL_EVERY_MS = 1_000;
 const UNTOLD_BYTES_MAX = 4 << 20;
 const DELIVERY_COST = 300;
 
-/** The pause before retrying an UNBLOCKALL that has settled nothing. */
+/** The pause before retrying an UNBLOCKALL that failed or was inconclusive. */
 const PAUSE_MS = 100;
 
 const unknown = uncertain('slave-silent');
@@ -81,7 +86,8 @@ export class OwnerWaits {
   }
 
   /**
-   * `send` sends the BLOCK with this id, whose answer goes to the ticket. Returns a function that withdraws the wait.
+   * Starts a wait, and returns a function that cancels it. `send` must send a BLOCK with the given id, and pass the
+   * reply to the given ticket.
    */
   begin(partition: Partition, wait: Wait, send: (id: number, ticket: Ticket) => void): () => void {
     const waits = this.#waitsAt(partition);
@@ -165,7 +171,10 @@ export class OwnerWaits {
     else this.#tellSoon(waits);
   }
 
-  /** Schedules a SERVED, even while clients only wait: an idle link could be dead for hours before anybody notices. */
+  /**
+   * Schedules an acknowledgement (SERVED). It is sent even if there is nothing to acknowledge, as a keepalive for
+   * waiting clients: an idle link could be dead for hours before anybody notices.
+   */
   #tellSoon(waits: Waits): void {
     if (waits.hasTimer) return;
     waits.hasTimer = true;
@@ -200,13 +209,16 @@ export class OwnerWaits {
     this.#settle(waits);
   }
 
-  /** Sends DELIVERED to settle all waits that were unblocked so far. Only one is in flight at a time. */
+  /**
+   * Sends DELIVERED, which asks for the number of the last delivery, to learn the outcome of all waits that were
+   * unblocked so far. At most one DELIVERED is in flight.
+   */
   #settle(waits: Waits): void {
     if (waits.isSettling || waits.unblocked.length === 0) return;
     const ids = waits.unblocked.splice(0);
     waits.isSettling = true;
     this.#host.write(waits.partition, ['DELIVERED', `${waits.partition}`], (last) => {
-      // While `doubt` is set, an UNBLOCK may have been lost, or sent on a different link from its waiter's.
+      // During resynchronization, an UNBLOCK may have been lost, or sent on a different link than the matching BLOCK.
       const isSettled = typeof last === 'number' && last <= waits.heard && waits.doubt === 'none';
       if (!isSettled && ids.some((id) => waits.open.has(id))) this.doubt([waits.partition]);
       const outcome = last instanceof Failure ? outcomeAfter(last) : isSettled ? NO_LIST : undefined;
@@ -240,7 +252,7 @@ export class OwnerWaits {
     if (reply instanceof Failure) return isLostPartition(reply.text) ? reply : undefined;
     const [last, isComplete] = isList(reply) ? reply : [];
     if (typeof last !== 'number' || (isComplete === 1 && last > waits.heard)) return undefined;
-    // Delivery numbers restart in a partition that was forfeited.
+    // Delivery numbers restart if an operator has reset a lost partition to empty (a forfeit).
     const isMissing = last > waits.heard;
     if (isMissing || last < heardThen) waits.heard = last;
     if (last > 0) this.#noteUntold(waits, UNTOLD_BYTES_MAX);
@@ -257,7 +269,7 @@ export class OwnerWaits {
   }
 }
 
-/** Ends a wait, and returns where its outcome goes. Undefined if it has ended before. */
+/** Removes a wait, and returns the ticket for its outcome. Returns undefined if the wait has already ended. */
 function take({ open }: Waits, id: number): Ticket | undefined {
   const found = open.get(id);
   open.delete(id);

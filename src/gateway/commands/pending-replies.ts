@@ -18,7 +18,7 @@ const NULL = 0x5f;
 const NULL_BYTES = '$-1\r\n'.length;
 
 export class PendingReplies {
-  /** The number of errors that slaves have answered, by code. */
+  /** The number of error replies from slaves, by error code. */
   readonly errors = new Map<string, number>();
   readonly tickets = new Numbered<Ticket>();
   readonly #host: Pick<GatewayHost, 'uncertain'>;

@@ -1,4 +1,7 @@
-/** The handlers of `PIAZZA …` at the gateway (`redis/commands/piazza/subcommands.ts`). The leader gets all others. */
+/**
+ * The `PIAZZA` subcommands that the gateway handles itself (`redis/commands/piazza/subcommands.ts`). All other
+ * subcommands are passed to the leader of the coordination servers.
+ */
 import { databasesWithKeys, type ScatterGather } from '../../redis/commands/scatter-gather.ts';
 import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
 import { type Batch, batchIn, clearingIn } from '../../redis/commands/piazza/batch.ts';
@@ -29,12 +32,12 @@ import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Request } from '../../redis/protocol/request.ts';
 
 /**
- * The size limit of a command for the leader. Its words become JSON, and share the link that carries the leader's signs
- * of life. A list of all partitions, or the longest key, still fits.
+ * The size limit of a command for the leader. The arguments are sent as JSON, on the link that also carries the
+ * leader's heartbeats. The limit leaves room for a list of all partitions, or for the longest key.
  */
 const LEADER_BYTES_MAX = 1 << 20;
 
-/** The overhead that is counted for each word. */
+/** The overhead that is counted for each argument. */
 const WORD_BYTES = 32;
 
 const tooLongForLeader = fault('LIMIT', 'the arguments of this PIAZZA command may take 1 MiB');
@@ -67,7 +70,7 @@ export class PiazzaCommands {
     },
     snapshot: (connection, args) => {
       const [, word = EMPTY, step = EMPTY] = args;
-      // The leader notes that a backup is complete.
+      // SNAPSHOT DONE goes to the leader, which records that a backup is complete.
       if (isWord(step, 'done')) this.#toLeader(connection, word, args);
       else
         this.#router.forward(
@@ -132,7 +135,7 @@ export class PiazzaCommands {
     });
   }
 
-  /** Forwards a write of a move to the partition's owner. */
+  /** Forwards a write that belongs to a live migration (a "move") to the partition's owner. */
   #toOwner(
     connection: Connection,
     words: readonly Buffer[],
@@ -151,7 +154,10 @@ export class PiazzaCommands {
     });
   }
 
-  /** `FUNCTION id LOAD …` and the like, which clients may not send during a move. */
+  /**
+   * Handles `PIAZZA MOVE FUNCTION id LOAD …` and the like. A live migration changes function libraries this way,
+   * because plain FUNCTION changes are refused while it runs.
+   */
   #changeLibraries(connection: Connection, [name = EMPTY, word, ...rest]: readonly Buffer[]): void {
     const id = textOf(word);
     const args = [name, ...rest];

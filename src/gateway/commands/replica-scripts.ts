@@ -27,8 +27,8 @@ const restated = new WeakSet<Request>();
 export const isRestated = (request: Request): boolean => restated.has(request);
 
 /**
- * The error with which the read port refuses a command, if any. A client that takes redirects is sent to the master,
- * even for reads unless it has sent READONLY.
+ * The error with which the read port refuses a command, if any. A client that supports REDIRECT is redirected to the
+ * master for writes, and also for reads unless it has sent READONLY.
  */
 export function refusalOfReplica(
   { takesRedirects, hasSaidReadOnly }: Session,

@@ -13,7 +13,7 @@ import { isError } from '../refusal.ts';
 import { isNull } from './pending-replies.ts';
 
 interface Host {
-  /** As in `ChangeRelay`. */
+  /** Returns true if all reports that slaves have sent have arrived. Otherwise calls `then` once they have. */
   catchUp(then: () => void): boolean;
   unreported(mark: Mark): void;
 }
@@ -31,7 +31,7 @@ export interface Expected {
 interface Open {
   /** How many reports are missing. */
   due: number;
-  /** Set while the reply waits. */
+  /** Sends the reply to the client. Defined only while the reply is being held. */
   release: (() => void) | undefined;
 }
 

@@ -1,8 +1,8 @@
-/** The master and the replicas that a gateway reports when it acts as one Redis. */
+/** The master and the replicas that a gateway reports when it poses as a standalone Redis. */
 import type { View } from '../../common/view.ts';
 import type { Standalone } from '../../redis/session/standalone.ts';
 
-/** The machines of `piazza-server`, where the slaves' ports are the client ports. */
+/** The addresses of master and replicas in a `piazza-server` cluster, where clients connect to the slaves' ports. */
 export function machinesIn(view: View | undefined): Standalone {
   const [owner, ...followers] = (view?.configurations[0]?.members ?? []).map(({ slave }) =>
     view?.slaves.get(slave),

@@ -1,4 +1,4 @@
-/** Tickets that do something at the gateway before the client gets its answer. */
+/** Wrappers for tickets (the callbacks that deliver a reply to a client), which observe or transform the reply. */
 import type { Pausable } from '../../redis/session/client/client-pause.ts';
 import type { Finish } from '../../redis/session/dispatcher.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -10,7 +10,7 @@ import { forNumbering } from '../refusal.ts';
 
 export type TicketWrapper = (ticket: Ticket) => Ticket;
 
-/** Runs `first` before the answer is given, with the reply or with its bytes. */
+/** Calls `first` with the reply, decoded or raw, before passing the reply on. */
 export const after = (first: (reply?: Reply, raw?: Buffer) => void, ticket: Ticket): Ticket => ({
   answer: (reply) => {
     first(reply);
@@ -22,13 +22,13 @@ export const after = (first: (reply?: Reply, raw?: Buffer) => void, ticket: Tick
   },
 });
 
-/** The client's later commands wait for this answer. */
+/** Pauses the client's later commands until the ticket is answered. */
 export function holding(client: Pausable, ticket: Ticket): Ticket {
   client.holdBack();
   return after(() => client.letGo(), ticket);
 }
 
-/** Completes the owner's answer with `finish`, as for a transaction that the owner runs only in part. */
+/** Passes the owner's reply through `finish`, for example if the owner runs only part of a transaction. */
 export function completed(finish: Finish, ticket: Ticket, decode = decodeReply): Ticket {
   const complete = (theirs: Reply): void => ticket.answer(finish(theirs));
   return { answer: complete, answerRaw: (raw) => complete(decode(raw)) };
@@ -52,7 +52,7 @@ export const onlyAnswer = (ticket: Ticket): Ticket => ({
   answerRaw: (raw) => ticket.answerRaw(raw[0] === ARRAY ? raw.subarray(ONE.length) : raw),
 });
 
-/** Wraps the ticket of a write that its client has numbered; see `forNumbering`. */
+/** Wraps the ticket of a write with a client-assigned sequence number (`PIAZZA ONCE`); see `forNumbering`. */
 export const numbered = (ticket: Ticket): Ticket => ({
   answer: (reply) => ticket.answer(reply),
   answerRaw: (raw) => ticket.answerRaw(forNumbering(raw)),
@@ -69,7 +69,7 @@ export const withNulls = (ticket: Ticket): Ticket => ({
   answerRaw: (raw) => ticket.answerRaw(nullsInThree(raw)),
 });
 
-/** A linear scan is enough, since elements follow each other however they are nested. */
+/** Replaces RESP2 nulls by RESP3 nulls. No recursion is needed, since RESP lays out nested elements sequentially. */
 function nullsInThree(raw: Buffer): Buffer {
   if (!raw.includes('-1\r\n')) return raw;
   const pieces: Buffer[] = [];

@@ -1,6 +1,4 @@
-/**
- * The fast path of a gateway's clients: the local slave takes plain reads and writes straight from the input buffer.
- */
+/** The fast path of a gateway's clients: the local slave runs plain reads and writes straight from the input buffer. */
 import { invariant } from '../../common/invariant.ts';
 import type { Input, Output } from '../../common/wire/in-place.ts';
 import { commandOf, type CommandSpec } from '../../redis/commands/registry.ts';
@@ -9,7 +7,7 @@ import type { LocalReads, LocalSlave } from '../../redis/session/local-slave.ts'
 import type { GatewayCommands } from '../commands/gateway-commands.ts';
 
 interface Connection extends DispatcherConnection {
-  /** Announces a command that was taken. It is the next one to be answered or deferred. */
+  /** Registers a command that the fast path has consumed. The next `reply` or `defer` call applies to this command. */
   accept(args: readonly Buffer[], size: number): void;
 }
 

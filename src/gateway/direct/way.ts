@@ -1,6 +1,6 @@
 /**
- * The path of one client's commands at a gateway that acts as one Redis: direct (`direct.ts`) or forwarded
- * (`open-reads.ts`).
+ * Chooses the path of one client's commands at a gateway that poses as a standalone Redis: directly to the slave in
+ * this process (`direct.ts`), or forwarded over the network (`open-reads.ts`).
  */
 import { causeOf } from '../../common/fault.ts';
 import { slot } from '../../common/ids.ts';
@@ -25,7 +25,8 @@ export class Way {
   readonly #reads: OpenReads;
   readonly #transaction: Transaction;
   /**
-   * `#read` is the current command's spec if it reads only a few values; `#isPlainSet` says that its answer is just OK.
+   * `#read` is the current command's spec, if the command reads only a few values. `#isPlainSet` is true if the command
+   * is a SET without options, whose reply is just OK.
    */
   #read: CommandSpec | undefined;
   #isPlainSet = false;
@@ -77,7 +78,8 @@ export class Way {
   }
 
   /**
-   * Turns an UNCERTAIN reply to WATCH into OK, and makes the next EXEC abort, as for a WATCH just before a failover.
+   * Turns an UNCERTAIN reply to WATCH into OK, and makes the next EXEC abort. To the client, this looks as if a
+   * failover had happened just after its WATCH.
    */
   finishOf({ kind }: OwnerStep, finish: Finish | undefined): Finish | undefined {
     if (kind !== 'watch' || finish === undefined) return finish;

@@ -7,7 +7,7 @@ import { messageOf } from '../../common/util/thrown.ts';
 import type { Family } from '../../redis/rdb/opening.ts';
 import type { OwnLogin } from '../../redis/users/io/passwords.ts';
 
-/** How much of the end of the process's standard error is kept. */
+/** The number of trailing characters of the process's standard error that are kept for the error message. */
 const SAID_CHARACTERS_MAX = 500;
 
 export interface DumpFile {
@@ -32,12 +32,12 @@ export interface BackupOrder {
 export async function* dumpOf(order: BackupOrder): AsyncIterable<Buffer> {
   const { child, failure } = start(order);
   try {
-    // Without an encoding, a stream brings Buffers.
+    // A stream without an encoding yields Buffers.
     for await (const chunk of child.stdout ?? []) yield chunk as Buffer;
     const why = await failure;
     if (why !== undefined) throw new Error(why);
   } finally {
-    // If the reader has given up, the process closes its snapshots, and ends.
+    // If the consumer has stopped early, this signal makes the process close its snapshots and exit.
     child.kill();
     await failure;
   }

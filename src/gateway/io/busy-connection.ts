@@ -1,4 +1,4 @@
-/** A `ClientConnection` without TLS and login, on the fastest sockets of this process. */
+/** A faster `ClientConnection` for high-traffic links. It uses epoll sockets, and supports neither TLS nor login. */
 import { createConnection, type Socket } from 'node:net';
 
 import { dialling } from '../../common/io/names.ts';
@@ -42,12 +42,12 @@ export class BusyConnection {
       .on('connect', () => this.#onConnected());
   }
 
-  /** Undefined if nobody has accepted the connection. */
+  /** The peer's IP address, or undefined if the connection was never established. */
   get remoteAddress(): string | undefined {
     return this.#dialled.remoteAddress;
   }
 
-  /** Call this only after `opened`. During an epoll turn the bytes are sent at its end, otherwise at once. */
+  /** Call this only after `opened`. While epoll events are being handled, the write is deferred until they are done. */
   send(bytes: Buffer): void {
     this.#output.send(bytes);
   }
@@ -76,7 +76,7 @@ export class BusyConnection {
     this.#handler.opened();
   }
 
-  /** The next slice is written in a later turn, since a socket may report that it has drained during a write. */
+  /** Writes the next slice of a long write. This is deferred, since a socket may signal "drained" inside `write`. */
   #drained(): void {
     const then = this.#onDrained;
     this.#onDrained = undefined;

@@ -9,7 +9,7 @@ import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import { isLargeLink, largeLinkOf, type LinkName, slaveOf } from '../state.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
-/** As in `slave-connections.ts`. */
+/** The events of a link. They have the same meaning as `ConnectionEvents` in `slave-connections.ts`. */
 export interface LinkEvents {
   opened(link: LinkName): void;
   /** An empty list means that a long command or reply is making progress, so the slave is not silent. */

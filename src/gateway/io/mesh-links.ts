@@ -29,16 +29,19 @@ import { dialListOf, type DialAddress } from '../dial-list.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
 /**
- * How long a slave may stay silent beyond a script's time limit, or after it was last known to be busy. If it is dead,
- * the view says so much sooner.
+ * How long a slave may stay silent beyond the script time limit, or after it was last known to be busy. This can be
+ * generous, because the cluster view reports a dead slave much sooner.
  */
 const SLAVE_SLACK_MS = 5_000;
 
-/** How long a starting server waits for its first view, and then for gateways, before it takes subscriptions and messages. */
+/**
+ * How long a starting server waits for its first cluster view, and then for the other gateways, before it accepts
+ * subscriptions and messages.
+ */
 const VIEW_MS_MAX = 5_000;
 const GATEWAYS_MS_MAX = 1_000;
 
-/** How long a stopping server waits until others have its last messages. */
+/** How long a stopping server waits for the other servers to confirm its last messages. */
 const CLOSING_MS = 500;
 const LOOK_MS = 5;
 
@@ -54,7 +57,7 @@ export interface MeshLinksOptions extends Pick<PubSubOptions, 'book' | 'settings
   readonly name: string;
   readonly secret: ClusterSecret | undefined;
   readonly log: Log;
-  /** How many gateways of coordination servers there should be, besides this one. */
+  /** The expected number of coordination servers' gateways, not counting this one. */
   readonly gateways: number;
   /** When a slave was last known to be busy with long work. */
   readonly busyAt: () => Instant;
@@ -111,7 +114,7 @@ export class MeshLinks {
     this.#dial();
   }
 
-  /** The gateways of other coordination servers, by their names in the mesh. */
+  /** Connects to the gateways of the other coordination servers. The map's keys are their names in the mesh. */
   followGateways(gateways: ReadonlyMap<string, Address>): void {
     this.#gateways = gateways;
     this.#dial();

@@ -30,48 +30,48 @@ import type { DatasetState } from '../../redis/session/dataset-state.ts';
 
 export interface GatewayCallbacks {
   /**
-   * Answers `PIAZZA …`; `args` begin with that word. `by`: the user and the address of the client. Undefined if there is
-   * no such command. A promise must not reject.
+   * Answers a `PIAZZA` admin command; `args[0]` is `PIAZZA`. `by` names the client's user and address. The result is
+   * undefined for an unknown subcommand. A returned promise must not reject.
    */
   admin(args: readonly Buffer[], by: string): Reply | Promise<Reply | undefined> | undefined;
   /** Answers CLUSTER … and KEYRANGE, if the gateway is part of a slave. */
   readonly clusterReply?: (spec: CommandSpec, args: readonly Buffer[], database: number) => Reply;
-  /** Changes the users. Resolves with the reason if that fails. Left out where they cannot be changed. */
+  /** Changes the ACL users. Resolves with the reason if that fails. Omitted if this process cannot change users. */
   readonly changeUsers?: (request: UsersRequest, by: string) => Promise<string | undefined>;
   /** Like `changeUsers`, for the libraries of functions. */
   readonly changeLibraries?: (change: LibrariesChange, by: string) => Promise<string | undefined>;
   /** How many commands this process has answered without the gateway. INFO counts them, too. */
   commandsBeside?(): number;
-  /** The load from other machines' clients. INFO leaves it out, because those machines count it. */
+  /** The load that other servers forward to this one. INFO excludes it, because those servers count it themselves. */
   ofServers?(): ServersShare | undefined;
   /** The sections of INFO that only this process has. */
   info(): readonly InfoSection[];
-  /** How much longer than usual slaves may take to answer, because the machines are busy. */
+  /** How much longer than usual slaves may take to answer, because the hosts are overloaded. */
   slackMs?(): number;
   /** When a slave was last known to be busy with long work. */
   busyAt?(): Instant;
-  /** For the log: a client is told that the outcome of a write is not known. */
+  /** Called for logging when a client gets an UNCERTAIN error (the outcome of its write is unknown). */
   uncertain?(what: Uncertainty): void;
-  /** For the events: a client needs keys of several partitions together. */
+  /** Called to record a cluster event when a client has got a CROSSSLOT error. */
   crossSlot?(news: CrossSlot): void;
-  /** For the log: a connection to a slave has opened or closed. */
+  /** Called for logging when a connection to a slave has opened or closed. */
   linkChanged?(slave: SlaveId, open: boolean, why: string): void;
 }
 
-/** What a coordination server knows beyond the view. */
+/** Cluster state that a coordination server has, but that is not part of the view sent to slaves. */
 export interface ClusterFacts {
   readonly settings: ClusterSettings;
   readonly lost: readonly Partition[];
-  /** What INFO says of the cluster. */
+  /** The INFO sections about the cluster. */
   readonly info: readonly InfoSection[];
   readonly slackMs: number;
 }
 
-/** A coordination server in the same process as a slave. With it, the slave's gateway takes every command. */
+/** A coordination server in the same process as a slave. It lets the slave's gateway handle admin commands too. */
 export interface Coordination extends Required<
   Pick<GatewayCallbacks, 'admin' | 'changeUsers' | 'changeLibraries'>
 > {
-  /** The users that the coordination server knew at its start. Undefined if it could not know them. */
+  /** The ACL users that the coordination server loaded at startup. Undefined if they were not available then. */
   readonly users: readonly string[] | undefined;
   readonly facts: ClusterFacts;
   /** Called when `facts` has changed. */
@@ -81,7 +81,7 @@ export interface Coordination extends Required<
 export interface GatewayOptions {
   readonly name: GatewayName;
   readonly host: string;
-  /** 0: the system picks one. */
+  /** The client port. If 0, the operating system picks one. */
   readonly port: number;
   /** The peer port that CLUSTER NODES shows. */
   readonly peerPort: number;
@@ -93,15 +93,17 @@ export interface GatewayOptions {
   readonly readFrom: 'owner' | 'any';
   /** The slave in whose process the gateway runs. It answers the reads of the partitions that it holds. */
   readonly near?: SlaveId;
-  /** Whether the gateway acts as one Redis, provided that the cluster has one partition. */
+  /** Whether the gateway poses as a standalone Redis. This applies only if the cluster has one partition. */
   readonly isStandalone?: boolean;
-  /** Whether other machines also serve clients as the same standalone Redis. */
+  /** Whether gateways on other hosts also pose as this same standalone Redis. */
   readonly isOneOfSeveral?: boolean;
-  /** If set, commands are passed to the slave `near` in-process while it is the owner. */
+  /**
+   * The in-process interface to the slave `near`. If set, commands bypass the network while that slave is the owner.
+   */
   readonly local?: LocalSlave | undefined;
   /** The clock for TIME and the like. Default: the system's. */
   readonly clock?: Clock;
-  /** Left out where SENTINEL is not answered. */
+  /** Implements SENTINEL. Omitted if this server does not support the command. */
   readonly sentinel?: Sentinel | undefined;
   /** Whether FLUSHALL may delete everything. If not, it is refused. */
   readonly allowFlush: boolean;
@@ -113,9 +115,9 @@ export interface GatewayOptions {
   readonly saving?: Saving | undefined;
   /** The settings that CONFIG reads and changes. */
   readonly configuration: Settings;
-  /** Shared with other dispatchers of the process. */
+  /** The ACL users, shared with the other dispatchers of the process. */
   readonly accounts: Accounts;
-  /** Shared with other dispatchers of the process. */
+  /** The state of the data set as a whole, shared with the other dispatchers of the process. */
   readonly dataset: DatasetState;
   /** The process's script interpreter, if other dispatchers share it. */
   readonly scripts?: Interpreter;
@@ -144,9 +146,9 @@ export interface GatewayCounters {
   readonly messagesMissed: number;
 }
 
-/** The statistics of whichever part serves the client port: in `piazza-server`, that is the main thread. */
+/** The statistics of the thread that serves the client port. In `piazza-server`, that is the main thread. */
 export interface OwnFigures {
-  /** Undefined in a coordination server. */
+  /** The id of the slave in this process. Undefined in a coordination server. */
   readonly slave: SlaveId | undefined;
   readonly usage: Usage;
   readonly gateway: GatewayCounters | undefined;
@@ -158,11 +160,11 @@ export interface Gateway {
   readonly handler: RespHandler;
   readonly counters: GatewayCounters;
   readonly dispatcher: CountingDispatcher & { readonly pause: ClientPause };
-  /** The latencies of forwarded commands. The reader resets them after each sample. */
+  /** The latencies of forwarded commands. Whoever samples them must reset them afterwards. */
   readonly latencies: Latencies;
   /** Delivers a message to the gateway's clients. */
   deliver(message: Message): void;
-  /** The `accounts` have changed. */
+  /** Call this after `GatewayOptions.accounts` has changed. */
   usersChanged(): void;
   /** Refuses the queued commands that have never been sent to an owner. */
   withdraw(): void;
@@ -171,7 +173,9 @@ export interface Gateway {
   close(): Promise<void>;
 }
 
-/** Whether a running gateway can go on under new settings. Those compared here are fixed for its lifetime. */
+/**
+ * Whether a running gateway can continue under new settings. A change to any setting compared here needs a new gateway.
+ */
 export const isServedAlike = (a: ClusterSettings, b: ClusterSettings): boolean =>
   a.partitions === b.partitions &&
   a.replication === b.replication &&

@@ -5,7 +5,8 @@
  *     backup process ─► its standard output ─► `$EOF:mark` │ the dump │ mark ─► client
  *
  * Invariants
- *   1. The mark follows only if the process has ended well. Otherwise the connection is cut, and the client reports an error.
+ *   1. The closing mark is sent only if the backup process has succeeded. Otherwise the connection is closed, and
+ *      the client reports an error.
  *   2. One backup is made at a time. Reading its output pauses while the client has UNREAD_BYTES_MAX unread.
  */
 import { randomBytes } from 'node:crypto';
@@ -48,7 +49,7 @@ export class RdbTransfers {
   send(connection: DispatcherConnection): void {
     if (this.#isBusy) return connection.reply(busy);
     this.#isBusy = true;
-    // The real answer to SYNC is pushed, piece by piece.
+    // This empty reply is a placeholder. The dump itself is pushed to the connection in chunks.
     connection.replyRaw(EMPTY);
     void this.#transfer(connection).finally(() => {
       this.#isBusy = false;

@@ -6,8 +6,8 @@
  *                                             └───► s2 ──► its clients …      only by the gateway that leads
  *     a client of a gateway ── PUBLISH ──► s1, s2 …, and the other gateways' clients
  *
- * There is a separate connection to each slave for this, so that no command waits behind a message. Each message is
- * sent once. A slave that is not connected, or too slow, misses some, as a Redis client does that is away.
+ * Relaying uses a separate connection to each slave, so that no command waits behind a message. Delivery is at most
+ * once: a slave that is disconnected or too slow misses messages, like a disconnected Redis subscriber.
  */
 import type { Message } from '../../redis/pubsub/channels.ts';
 import { messageOf, weightOf, wordsOf } from '../../redis/pubsub/relayed.ts';

@@ -1,16 +1,17 @@
 /**
- * `DBSIZE`: the number of keys on the whole ring.
+ * `DBSIZE`: the number of keys in the whole cluster.
  *
  *     each owner is asked once, and counts what it owns ──► the sum
- *       └── one refuses, is away, or has handed a partition over ──► each partition is counted for itself ──► the sum
+ *       └── an owner refuses, is unreachable, or has changed ──► each partition is counted separately ──► the sum
  *
- * While partitions change owner, a partition may be counted twice, or not at all. The gateway notices this: members
- * refuse to count while they are fenced (`countOwned` in `slave/serving/scan.ts`), and the view shows the other cases.
- * Then each partition is asked in its lane, and waits as any other command would. This costs more, but needs no moment
- * that is free of leadership transfers. If a partition is lost, there is no sum, and the answer is an error (W6).
+ * While partitions change owner, asking each owner may count a partition twice, or not at all. The gateway detects
+ * this: replicas refuse to count while they are fenced (`countOwned` in `slave/serving/scan.ts`), and otherwise the
+ * cluster view shows the change. The gateway then sends one request per partition, which waits for the new owner like
+ * any other command. This costs more, but works even if owners keep changing. If a partition is lost, the answer is an
+ * error (W6).
  *
- * A gateway in the leader's process hears of a new owner before any slave does; other gateways may hear of it later. If
- * partitions change owner just as such a gateway asks, the sum may be wrong.
+ * A gateway in the leading coordination server learns of a new owner before any slave does. Other gateways may learn of
+ * it later, so their sum may be wrong if partitions change owner at the moment of the request.
  */
 import { supports } from '../../common/feature-version.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -69,7 +70,8 @@ function countEach(state: State, whole: Forward, database: number, now: Instant)
 }
 
 /**
- * Counts the subrequests in `live` in place of the whole command. If there is no room, refuses it and returns false.
+ * Replaces the command by its subrequests in `state.live`, the count of unanswered commands. If that would exceed the
+ * limit, refuses the command and returns false.
  */
 function hasRoom(state: State, whole: Forward, questions: number): boolean {
   if (state.live - 1 + questions > state.config.commandsMax) {
@@ -91,7 +93,7 @@ export function onCount(state: State, part: Forward, raw: Buffer, now: Instant):
   const error = failed ?? (isError(raw) ? raw : undefined);
   const isAnswer = error === undefined ? form.moves === state.moves : refusalOf(error, false) === undefined;
   if (merge.pending > 1 || isAnswer || !canCountEach(state)) return answer(state, part, raw);
-  // The whole command takes the last part's place in `live`.
+  // `state.live` stays the same: the last subrequest's count now stands for the whole command.
   part.answered = true;
   part.bytes = EMPTY;
   countEach(state, whole, form.database, now);
@@ -109,7 +111,7 @@ export function loseCounts(state: State, { inflight }: Link, now: Instant): void
 
 const LINK_BROKEN = failure('CLUSTERDOWN', uncertainCauses['connection-lost']);
 
-/** Whether a partition has another owner in the new view. */
+/** Whether any partition has a different owner in the new view. */
 export const hasMoves = (before: View | undefined, { configurations }: View): boolean =>
   configurations.some(
     ({ members }, partition) => members[0]?.slave !== before?.configurations[partition]?.members[0]?.slave,

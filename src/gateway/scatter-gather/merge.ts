@@ -12,7 +12,7 @@
  *    a part failed, and no other did anything     → that part's error, which is definite
  *    a part failed, another did or may have done  → UNCERTAIN, since an error would deny what happened
  *
- * Slaves' replies are checked, since they may be malformed. Lanes and slaves are not known here.
+ * Slaves' replies are validated, since they may be malformed.
  */
 import type { Reply } from '../../common/reply.ts';
 import { uncertainCauses } from '../../common/fault.ts';
@@ -37,7 +37,7 @@ export const newMerge = (whole: Forward, form: Form, pending: number): Merge => 
 
 const MALFORMED = Buffer.from(`-ERR ${uncertainCauses['invalid-reply']}\r\n`, 'latin1');
 
-/** Takes one part's answer. After the last one, the whole command has its answer. */
+/** Merges one part's reply. After the last part, sets the reply of the whole command. */
 export function mergePart(merge: Merge, part: Forward, raw: Buffer): void {
   merge.pending -= 1;
   if (merge.pending < 0) return;
@@ -104,7 +104,7 @@ function keysIn(raw: Buffer, database: number): number | undefined {
 function takeValues(merge: Merge, places: readonly number[], raw: Buffer): boolean {
   const values = bulksOf(raw, places.length);
   if (values === undefined) return false;
-  // In the form `values`, `sum` counts the bytes of the replies.
+  // For MGET-like commands (the form `values`), `sum` counts the bytes of the replies.
   merge.sum += raw.length;
   places.forEach((place, index) => {
     merge.values[place] = values[index];

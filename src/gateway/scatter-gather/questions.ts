@@ -15,7 +15,7 @@ import type { Routed } from '../route.ts';
 
 interface Flushing {
   readonly partitions: number;
-  /** Undefined means all databases. */
+  /** The database to flush, or undefined for all databases. */
   readonly database: number | undefined;
   readonly isAllowed: boolean;
   readonly supports: Supports;

@@ -1,5 +1,5 @@
 /**
- * Scans the whole ring page by page: the format of a cursor, and how a slave's page becomes the client's.
+ * Scans all partitions page by page: defines the cursor format, and converts a slave's page into the client's reply.
  *
  *    cursor "0" ─► partition 0 ─► "0:a2V5" ─► … ─► "1:" ─► partition 1 ─► … ─► end of the last one ─► "0"
  *
@@ -11,11 +11,11 @@ import { headOf } from '../resp-head.ts';
 
 export interface Cursor {
   readonly partition: number;
-  /** Base64. Empty: from the beginning of the partition. */
+  /** The last key of the previous page, in base64. Empty at the beginning of a partition. */
   readonly after: string;
 }
 
-/** A key of the store has little more than 1 KiB. Base64 makes that a third longer. */
+/** The maximum length of `Cursor.after`. A stored key has just over 1 KiB at most, and base64 adds a third. */
 const AFTER_MAX = 1_400;
 const CURSOR = new RegExp(`^(\\d{1,5}):([A-Za-z0-9+/]{0,${AFTER_MAX}}={0,2})$`);
 
@@ -33,7 +33,7 @@ export function encodeCursor({ partition, after }: Cursor, partitions: number): 
   return partition === 0 && after === '' ? BEGIN_OR_END : `${partition}:${after}`;
 }
 
-/** Replaces the slave's position with our cursor. Undefined if the reply is not a page. */
+/** Replaces the slave's position in a page with the gateway's cursor. Undefined if the reply is not a page. */
 export function rewrapPage(raw: Buffer, partition: number, partitions: number): Buffer | undefined {
   const array = headOf(raw, 0, '*');
   if (array?.length !== 2) return undefined;

@@ -1,8 +1,8 @@
 /**
- * Splits a command with many keys into one for each slot; `merge.ts` combines their answers.
+ * Splits a multi-key command into one command per slot; `merge.ts` combines the replies.
  *
- * There may be millions of keys, and nobody is served meanwhile. So the keys are visited in memory order, and no object
- * is kept per key.
+ * There may be millions of keys, and splitting blocks the event loop. So the keys are visited in memory order, and no
+ * object is kept per key.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { key, type Partition, type Slot } from '../../common/ids.ts';
@@ -20,16 +20,16 @@ interface SlotPart {
   readonly places: number[];
   /** The encoded size of the part's keys. */
   length: number;
-  /** Where the part begins in the shared buffer, and where its next word goes. */
+  /** Offsets in the shared buffer: where the part begins (`from`), and where its next argument is written (`at`). */
   from: number;
   at: number;
 }
 
-/** `args` begin with the command's name. `last`: the place of the last key, counted from the end. */
+/** The slot of each key. `args[0]` is the command's name, and `last` is the last key's index, counted from the end. */
 export const slotsOfWords = (args: readonly Buffer[], last = -1): readonly Slot[] =>
   args.slice(1, args.length + last + 1).map((word) => slotOf(key(word)));
 
-/** Arguments after the keys, such as the path of `JSON.MGET`, are repeated in each part. */
+/** Builds one command per slot. Arguments after the keys, such as the path of `JSON.MGET`, are repeated in each. */
 export function split(
   args: readonly Buffer[],
   slots: readonly Slot[],
