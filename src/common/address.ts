@@ -50,14 +50,14 @@ export const formatAddress = ({ host, port }: Address): string =>
 const LOOPBACK =
   /^(?:localhost|.+\.localhost|127(?:\.\d{1,3}){3}|::1|(?:0{1,4}:){7}0{0,3}1|::ffff:127(?:\.\d{1,3}){3})$/i;
 
-/** Whether this host means, on every machine, the machine itself. */
+/** Whether this host is a loopback name or address. */
 export const isLoopback = (host: string): boolean => LOOPBACK.test(host);
 
 /** Whether a connection comes from this machine: from a loopback address, or from the address to which it connects. */
 export const isLocal = (remoteHost: string, localHost: string): boolean =>
   isLoopback(remoteHost) || (remoteHost !== '' && remoteHost === localHost);
 
-/** Every IPv6 address, as Redis writes it. Unlike `::`, it takes no connections by IPv4. */
+/** The IPv6 wildcard address, in Redis' notation. Unlike `::`, it accepts no IPv4 connections. */
 export const ANY_IPV6_HOST = '::*';
 
 /**
@@ -82,12 +82,12 @@ interface Ends {
   readonly localPort?: number | undefined;
 }
 
-/** Names a connection by its two ends. They stay the same when it is encrypted. */
+/** Identifies a connection by its two endpoints, which stay the same when the socket is wrapped in TLS. */
 export const endsOf = ({ remoteAddress, remotePort, localAddress, localPort }: Ends): string =>
   [remoteAddress, remotePort, localAddress, localPort].join(' ');
 
 /**
- * In a gateway's greeting, the prefix of the word that carries the intended slave's nonce. Earlier versions ignore the
- * word.
+ * In a gateway's greeting to a slave, the prefix of the argument that identifies the intended slave process by its
+ * nonce. Earlier versions ignore the argument.
  */
 export const MEANT_FOR = 'FOR=';

@@ -1,16 +1,19 @@
-/** Busy is not dead: whoever waits for a slave that is busy with one long piece of work waits longer (protocol, B2). */
+/**
+ * Extends timeouts while a slave is busy with one long task, such as a script, so that the slave is not mistaken for
+ * dead (protocol, B2).
+ */
 import { after, type Instant, later, sooner } from './time.ts';
 
-/** The longest extension of a deadline. It covers the longest script, including its runs that are rolled back (L11). */
+/** The maximum extension of a deadline. It covers the longest script, including attempts that are rolled back (L11). */
 export const BUSY_WAIT_MS_MAX = 120_000;
 
 /** The default of `busy-reply-threshold`, as in Redis. */
 export const BUSY_THRESHOLD_MS = 5_000;
 
-/** No script or transaction may use more processor time, whatever the settings say. */
+/** The hard limit on the CPU time of a script or transaction, whatever the settings say. */
 export const SCRIPT_TIME_LIMIT_MS_MAX = 60_000;
 
-/** Scripts that call many commands take up to six times as long here as in Valkey. This leaves some room. */
+/** The assumed slowdown of scripts relative to Valkey. Scripts that call many commands take up to six times as long. */
 const SLOWNESS = 8;
 
 /**

@@ -10,14 +10,14 @@ export interface KeyCount {
   readonly expiring: number;
   /** The mean remaining time of the expiring keys, if it was estimated. */
   readonly meanTtlMs?: number;
-  /** The number of hashes with expiring fields. The gateway of a ring does not know it. */
+  /** The number of hashes with expiring fields. Unknown at the gateway of a cluster with several partitions. */
   readonly withFieldTimes?: number;
 }
 
 /** Each database that has keys, in order. */
 export type Keyspace = readonly (readonly [database: number, count: KeyCount])[];
 
-/** `DatabaseCounts` as plain data: all databases except 0, including the hidden ones. */
+/** `DatabaseCounts` as plain data: all databases except 0, including the internal databases that clients cannot see. */
 export type CountsList = readonly (readonly [database: number, count: KeyCount])[];
 
 const NONE: KeyCount = { keys: 0, expiring: 0 };
@@ -45,7 +45,7 @@ export class DatabaseCounts {
     for (const [database, count] of others.#counts) this.note(database, count.keys, count.expiring);
   }
 
-  /** How many records there are that clients never see (`PAGES`). */
+  /** The number of records in internal databases, such as the pages of large collections (`PAGES`). */
   get hidden(): KeyCount {
     let keys = 0;
     let expiring = 0;

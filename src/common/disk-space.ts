@@ -14,7 +14,7 @@ export interface FileSystemStats {
 
 export interface Space {
   readonly totalBytes: number;
-  /** What is left for this user. */
+  /** The free space that is available to unprivileged users. */
   readonly freeBytes: number;
   /** How many more files the file system can hold. Omitted if it has no such limit, or the number was not queried. */
   readonly freeInodes?: number | undefined;

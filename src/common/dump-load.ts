@@ -1,6 +1,7 @@
 /**
- * A new cluster's progress in loading the Redis files that its machines have found. The state is in the journal, and is
- * sent to all servers together with the ACL users.
+ * A new cluster's progress in loading the Redis data files (RDB or AOF) that it finds on its hosts. Each host describes
+ * its files in an "offer", and one host is chosen to load them. This state is stored in the cluster's metadata log, and
+ * is sent to all servers together with the ACL users.
  *
  *     none ─► claimed ─► loading ─► over          at `claimed`, each machine offers what it has
  *       └────────┴────────────────────▲
@@ -16,22 +17,31 @@ import { flag, integer, list, oneOf, optional, record, text } from './wire/shape
 const LOAD_STAGES = ['claimed', 'loading', 'over'] as const;
 
 export interface Age {
-  /** When the dump says that it was saved, or else `changedAt`. Both are in ms since 1970, and prove nothing. */
+  /**
+   * `savedAt` is the save time recorded in the dump, or else `changedAt`, the files' modification time. Both are in ms
+   * since 1970. Neither proves which host has the newest data.
+   */
   readonly savedAt: number;
   readonly changedAt: number;
-  /** A checksum of the files' sizes and ends, by which a machine recognizes its own files. */
+  /** A fingerprint of the files' sizes and last bytes, by which a host recognizes its own files. */
   readonly print: number;
-  /** The SHA-256 of the files. A machine's first offer and version 0.2.0 leave it out. */
+  /** The SHA-256 of the files. Missing from a host's first offer, and from the offers of version 0.2.0. */
   readonly digest?: string | undefined;
   /** The replication id and offset. Only the dump of a replica, or of a master with replicas, has them. */
   readonly history?: { readonly id: string; readonly offset: number } | undefined;
   /** The size of the files, if they have content. Version 0.2.0 takes 0 to mean that their Redis has never had a key. */
   readonly bytes?: number | undefined;
-  /** Marks files with neither keys nor commands whose `bytes` must not be 0, since they may follow a FLUSHALL. */
+  /**
+   * Set if the files hold neither keys nor commands, but may be the result of a FLUSHALL. `bytes` is then not 0, so
+   * that version 0.2.0 does not mistake them for the files of an unused Redis.
+   */
   readonly isEmptied?: boolean | undefined;
-  /** Marks all append-only data. Under this name the mark also keeps version 0.2.0 from choosing by time. */
+  /** Set for all append-only files. Version 0.2.0 reads a field of this name, and then does not choose by timestamp. */
   readonly isRewritten?: boolean | undefined;
-  /** Only version 0.2.0 writes and reads these two. Without them it would choose among append-only files by time. */
+  /**
+   * `commands` and `covers` are used only by version 0.2.0. They must be passed on, or that version would choose among
+   * append-only files by timestamp.
+   */
   readonly commands?:
     { readonly print: number; readonly tail: readonly number[]; readonly isRepeated: boolean } | undefined;
   readonly covers?: readonly number[] | undefined;
@@ -39,19 +49,19 @@ export interface Age {
 
 export interface Offer {
   readonly by: string;
-  /** Omitted if the machine has no files. */
+  /** The description of the host's files. Omitted if it has none. */
   readonly age?: Age | undefined;
   /** The machine's `--load-from`. */
   readonly loadFrom?: string | undefined;
 }
 
 export interface DumpLoad {
-  /** The slave of the machine that loads, or that made the first claim. */
+  /** The slave id of the host that loads the files or, until that is decided, of the host that made the first claim. */
   readonly by: string;
   readonly stage: (typeof LOAD_STAGES)[number];
   /**
-   * What each machine offers. An order carries only its sender's offer. Omitted when nothing was loaded, and by earlier
-   * versions, in which the first claim wins.
+   * The offer of each host. A request to change this state carries only its sender's offer. Omitted if nothing was
+   * loaded. Earlier versions, in which the first claim wins, also omit it.
    */
   readonly offers?: readonly Offer[] | undefined;
 }
@@ -90,8 +100,9 @@ export const isLoadingAt = (load: DumpLoad | undefined, slave: string): boolean 
   isLoading(load) && load?.by === slave;
 
 /**
- * Whether `a` is proved to have every write that `b` has. Redis draws a new replication id whenever a server becomes a master, so
- * one id names one sequence of writes. Offsets under different ids prove nothing: those of a deposed master go on rising.
+ * Whether `a` provably has every write that `b` has. Redis generates a new replication id whenever a server becomes a
+ * master, so each id identifies one sequence of writes. Offsets under different ids cannot be compared, because a
+ * deposed master's offset keeps rising.
  */
 export function isAsNew(a: Age, b: Age): boolean {
   if (haveSameContent(a, b)) return true;
@@ -109,12 +120,15 @@ export const isEmpty = ({ bytes, isEmptied }: Age): boolean => bytes === 0 || is
 export const loadedOfferOf = (load: DumpLoad | undefined): Offer | undefined =>
   load?.offers?.find(({ by }) => by === load.by);
 
-/** The machines that `--load-from` names at any machine. */
+/** The distinct values of `--load-from` across all hosts. */
 export const chosenIn = (offers: readonly Offer[]): readonly string[] => [
   ...new Set(offers.flatMap(({ loadFrom }) => loadFrom ?? [])),
 ];
 
-/** The machine that must load. Undefined if neither the operator nor a proof names exactly one with files. */
+/**
+ * The host whose files must be loaded: the operator's choice, or else the host with provably the newest files.
+ * Undefined if that does not determine a single host with files.
+ */
 export function loaderOf({ by: first, offers = [] }: DumpLoad): string | undefined {
   const holders = offers.flatMap(({ by, age }) => (age === undefined ? [] : [{ by, age }]));
   const chosen = chosenIn(offers);
@@ -123,13 +137,13 @@ export function loaderOf({ by: first, offers = [] }: DumpLoad): string | undefin
   const newest = holders.filter((one) =>
     holders.every((other) => one === other || isAsNew(one.age, other.age)),
   );
-  // All of `newest` have the same data. Among different dumps with one offset, version 0.2.0 also takes the latest.
+  // All hosts in `newest` have the same data. Pick the latest dump, to agree with the choice of version 0.2.0.
   return newest.sort((a, b) => b.age.savedAt - a.age.savedAt || b.age.changedAt - a.age.changedAt)[0]?.by;
 }
 
 /**
- * The state after the order `next`, or undefined if it is refused. A step may be repeated, since its answer may get
- * lost.
+ * The state after the requested change `next`, or undefined if the change is refused. Repeating a request is allowed,
+ * since its reply may get lost.
  */
 export function loadAfter(load: DumpLoad | undefined, next: DumpLoad): DumpLoad | undefined {
   const { by, stage } = next;
@@ -141,8 +155,8 @@ export function loadAfter(load: DumpLoad | undefined, next: DumpLoad): DumpLoad 
 }
 
 /**
- * A restarted loader may have other files. Its offer is renewed, so that late machines compare their files with those
- * really loaded.
+ * Applies a request from the loading host. After a restart that host may have different files. Its offer is then
+ * replaced, so that hosts that join later compare their files with the files that were really loaded.
  */
 function afterStepOfLoader(load: DumpLoad, next: DumpLoad): DumpLoad | undefined {
   const { by, stage } = next;
@@ -150,7 +164,7 @@ function afterStepOfLoader(load: DumpLoad, next: DumpLoad): DumpLoad | undefined
   const renewed = loadedOfferOf(next)?.age;
   if (stage !== 'loading' || renewed === undefined) return { ...load, stage };
   const chosen = loadedOfferOf(load)?.age;
-  // The other offers have lost against the chosen files, which says nothing about files that may be older.
+  // Drop the other offers if the new files may be older than the chosen files: the old comparison no longer holds.
   return chosen !== undefined && isAsNew(renewed, chosen) ? withOffer(load, next) : next;
 }
 

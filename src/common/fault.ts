@@ -1,11 +1,11 @@
 /**
  * All errors that Piazza adds to those of Redis.
  *
- * After a definite fault, nothing was done and nothing will be, so any command may be sent again. After one that is not
- * definite, only commands that are safe to run twice may be sent again, and a test history must treat the operation as
- * still open.
+ * An error is "definite" if the command has had no effect and never will, so that it can always be retried. After any
+ * other error, only idempotent commands may be retried, and a linearizability check must treat the operation as still
+ * pending.
  *
- * The table of errors in docs/guarantees.md is generated from this one.
+ * The table of errors in docs/guarantees.md is generated from `faults` below.
  */
 import { Failure } from './reply.ts';
 
@@ -76,14 +76,14 @@ export type FaultCode = keyof typeof faults;
 /** Whether this text is that of a definite error, or quotes one. */
 export const saysNothingWasDone = (error: string): boolean => error.includes(NOTHING_DONE);
 
-/** The text of a definite error: its code, the cause, and that nothing was done. */
+/** Builds a definite error. Its text is the code, the cause, and "nothing was done". */
 export const fault = (code: Exclude<FaultCode, 'UNCERTAIN'>, cause?: string): Failure =>
   new Failure(`${code} ${cause === undefined ? faults[code].text : refused(cause)}`);
 
 /**
- * Why the outcome of a write can be unknown. The name is the second word of the error, and stands for the same thing in
- * logs, in /metrics and in the client library. docs/troubleshooting.md says what to do about each. The sentence is for people
- * and may change.
+ * The reasons why the outcome of a write can be unknown. Each key appears as the second word of the UNCERTAIN error,
+ * and also in logs, in /metrics and in the client library. docs/troubleshooting.md says what to do about each. The
+ * values are explanations for people, and may change.
  */
 export const uncertainCauses = {
   'copy-slow': 'a replica did not acknowledge it in time',
@@ -103,10 +103,10 @@ export const uncertainCauses = {
 
 export type UncertainCause = keyof typeof uncertainCauses;
 
-/** `other`: a cause that only servers of another version know. */
+/** The cause in a received error. `other` stands for a cause that this version does not know. */
 export type UncertainReason = UncertainCause | 'other';
 
-/** A client was told that the outcome of a write is not known. */
+/** Describes an UNCERTAIN error that was returned to a client. */
 export interface Uncertainty {
   readonly cause: UncertainReason;
   /** Undefined if the command concerned several partitions. */
@@ -115,9 +115,9 @@ export interface Uncertainty {
 }
 
 /**
- * The text for `answer-lost`, the only cause after which senders of numbered writes stop retrying. Earlier client
- * libraries recognize it only by its exact text, and would retry until their timeout. So senders of numbered writes get
- * it without the word for the cause; the gateway adds the word for all other clients (`withCause`).
+ * The error text for `answer-lost`, the only cause after which clients with idempotent retries stop retrying. Earlier
+ * client libraries recognize this error only by its exact text, and would otherwise retry until their timeout. So this
+ * text lacks the word `answer-lost`; the gateway inserts the word for all other clients (`withCause`).
  */
 const LOST =
   'UNCERTAIN the outcome of this write is not known: it was sent twice, and the first answer is not known any more';
@@ -154,8 +154,8 @@ const REFUSAL = /^(?:CLUSTERDOWN|TRYAGAIN|MOVED|NOREPLICAS(?! Not enough good))(
 export type Refusal = 'CLUSTERDOWN' | 'TRYAGAIN' | 'MOVED' | 'NOREPLICAS';
 
 /**
- * The code of an error after which the gateway sends the command again; undefined for all others. Nothing was done
- * (protocol W2). Slaves use this, too: after such an error they refuse the gateway's later commands for that partition.
+ * If the error is a refusal, returns its code. A refused command had no effect (protocol W2), and the gateway retries
+ * it. Slaves use this function too: after a refusal they refuse the gateway's later commands for that partition.
  */
 export const refusalIn = (error: string): Refusal | undefined =>
   REFUSAL.exec(error)?.[0] as Refusal | undefined; // The pattern matches only these words.

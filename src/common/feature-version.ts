@@ -1,18 +1,19 @@
 /**
- * The feature version of a cluster: what all its servers can read, so that each may write it.
+ * The feature version of a cluster: the level of features that all of its servers understand, and so may use.
  *
- * During a rolling upgrade the feature version stays as it was, and one can go back. It rises when the last server is upgraded
- * (`coordination/membership/upgrade.ts`), and never falls. The formats on disk follow it, so that earlier versions leave alone
- * what they would misread: a slave's format is the feature version, the journal's is the feature version plus 1.
+ * During a rolling upgrade the feature version does not change, so the upgrade can be rolled back. The version rises
+ * when the last server is upgraded (`coordination/membership/upgrade.ts`), and never falls. The on-disk format numbers
+ * follow it, so that older builds refuse data that they would misread: a slave's format is the feature version, and the
+ * metadata log's format is the feature version plus 1.
  *
- * Code asks for a feature by its name, and compares no numbers.
+ * Code should test for a feature by name, and never compare version numbers.
  */
 import { isFounded, type View } from './view.ts';
 
 /** The highest feature version that this build supports. */
 export const FEATURE_VERSION = 11;
 
-/** The feature version that brings each feature. At feature version 0 one directory keeps the journal. */
+/** The feature version that introduces each feature. At version 0, the metadata log (journal) is not replicated. */
 const FEATURE_VERSIONS = {
   'replicated-journal': 1,
 
@@ -23,13 +24,13 @@ const FEATURE_VERSIONS = {
   functions: 2,
   /** Slaves answer in RESP3 when a gateway asks for it. */
   'resp3-replies': 2,
-  /** From here on `slave-server --downgrade` cannot rewrite a directory. */
+  /** From this version on, `slave-server --downgrade` can no longer convert a data directory back. */
   'final-log-format': 2,
 
   'paged-collections': 3,
   /** Gateways send the text of a script once, and then its SHA-1. */
   'named-scripts': 3,
-  /** Slaves say how many keys one partition has. */
+  /** Slaves can report the key count of a single partition. */
   'partition-counts': 3,
 
   /** Keys of up to 64 KiB. */
@@ -40,7 +41,7 @@ const FEATURE_VERSIONS = {
   'long-cached-replies': 4,
   /** The commands of a transaction travel as one argument. */
   'packed-transactions': 4,
-  /** One command has keys in several slots of a partition. */
+  /** A command may use keys from several slots of the same partition. */
   'cross-slot-commands': 4,
   /** A flush also finds expired keys, deletes in a whole partition at once, and can be part of a transaction. */
   'partition-flush': 4,
@@ -52,12 +53,12 @@ const FEATURE_VERSIONS = {
   'paged-strings': 5,
   /** Owners delete keys to keep the data below `maxmemory`. */
   eviction: 5,
-  /** Data is moved in from a running Redis, or out, while clients may only read. */
+  /** Live migration of data from or to a running Redis, during which clients may only read. */
   moves: 5,
 
   /** Databases from 256 on. */
   'many-databases': 6,
-  /** ACL SETUSER adds selectors. Earlier servers skip them, and so allow less. */
+  /** ACL SETUSER supports selectors. Earlier servers ignore selectors, and so grant fewer permissions. */
   selectors: 6,
   /** SWAPDB, and the record that says where each database is stored. */
   'swapped-databases': 6,
@@ -65,17 +66,17 @@ const FEATURE_VERSIONS = {
   'large-values': 6,
   /** The policies `allkeys-lrm` and `volatile-lrm`. */
   'lrm-policies': 6,
-  /** Gateways tell slaves of `CLIENT NO-TOUCH`. */
+  /** Gateways pass `CLIENT NO-TOUCH` on to slaves. */
   'no-touch': 6,
-  /** Streams remember what their producers have added. */
+  /** Streams remember the ids of their producers' recent messages, to detect duplicates. */
   'idempotent-producers': 6,
 
-  /** A flush is one log entry, and the new table is stored beside the remains of the old one. */
+  /** A flush is one log entry that starts a new generation of the table. The old generation is deleted later. */
   'table-generations': 7,
   /** A small change of a long string is logged as a patch. */
   patches: 7,
 
-  /** FLUSHDB discards a stored database, whose keys the sweep deletes later. */
+  /** FLUSHDB only marks a database as discarded. A background sweep deletes its keys later. */
   'discarded-databases': 8,
 
   /** Gateways tell the owner which watches have ended. */
@@ -84,26 +85,28 @@ const FEATURE_VERSIONS = {
   'nacked-entries': 9,
   /** ACL SETUSER limits users to databases. Earlier servers let such a user run nothing. */
   'database-rules': 9,
-  /** Owners do the steps of MIGRATE, and HELLO names the cluster, so that none migrates to itself. */
+  /**
+   * Partition owners support MIGRATE. HELLO returns the cluster id, so that a cluster cannot migrate keys to itself.
+   */
   migrate: 9,
   /** Blocked clients wait at the owner. */
   waiters: 9,
-  /** A set that Redis would keep as a hash table says so in its record. */
+  /** A set's record notes whether Redis would use the `hashtable` encoding for it. */
   'set-encodings': 9,
   /** Owners keep the cursors of SCAN, so that a cursor is valid at every gateway. */
   'owned-cursors': 9,
   /** Within a transaction, a change of functions applies to the calls that follow it. */
   'functions-in-transactions': 9,
-  /** Gateways mark commands, and slaves report what these have read and changed. */
+  /** Gateways tag commands, and slaves report which keys each tagged command has read and changed. */
   marks: 9,
-  /** A gateway passes the NOREPLICAS of `CONFIG SET min-replicas-to-write` on at once. */
+  /** Gateways return the NOREPLICAS error of `min-replicas-to-write` to the client, without retrying. */
   'replicas-to-write': 9,
-  /** Slaves note between two checkpoints how far their logs are committed. */
+  /** Slaves persist their logs' commit positions between checkpoints. */
   'commit-marks': 9,
 
   /** JSON documents. */
   json: 10,
-  /** Slaves report a marked command that stays blocked. */
+  /** Slaves also send a report for a tagged command (see `marks`) that stays blocked. */
   waits: 10,
 
   /** The catalog of search indexes, and their commands. */
@@ -116,16 +119,17 @@ export type Feature = keyof typeof FEATURE_VERSIONS;
 export const featureVersionOf = (one: { readonly level?: number } | undefined): number => one?.level ?? 1;
 
 /**
- * Like `supports`, for a bare feature version: that of a status, a directory, or a view that counts even before the
- * cluster is founded.
+ * Like `supports`, but takes the version number itself, as found in a status report or a data directory. It makes no
+ * exception for a cluster that is not bootstrapped yet.
  */
 export const versionHas = (level: number, feature: Feature): boolean => level >= FEATURE_VERSIONS[feature];
 
 /**
- * Whether all servers that may hold the data know the feature. Before the cluster is founded none holds any.
+ * Whether all servers that may hold data support the feature. Always true before the cluster is bootstrapped, since no
+ * server holds data then.
  *
- * A caller that may have no view says what it assumes then: `view === undefined || supports(…)` if it goes ahead, and
- * `view !== undefined && supports(…)` if it holds back.
+ * A caller that may have no view yet must spell out its default: `view === undefined || supports(…)` to assume support,
+ * or `view !== undefined && supports(…)` to assume none.
  */
 export const supports = (view: View, feature: Feature): boolean =>
   versionHas(featureVersionOf(view), feature) || !isFounded(view);

@@ -1,4 +1,4 @@
-/** Durations, counted in fixed buckets. Servers of different versions exchange them, so the bounds never change. */
+/** Histograms of durations. Servers of different versions exchange them, so the bucket bounds must never change. */
 
 /** The upper bound of each bucket, inclusive. One more bucket has everything above. */
 export const BOUNDS_MS = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000] as const;

@@ -2,7 +2,10 @@
 
 export const INDEX_STATES = ['failed', 'over-limit', 'building', 'ready'] as const;
 
-/** An index is unloaded if it has `failed` by an internal error, or is `over-limit` of `--index-memory` (protocol, Q8). */
+/**
+ * `failed` means an internal error, and `over-limit` that the index exceeded `--index-memory`. In both states the index
+ * is unloaded (protocol, Q8).
+ */
 export type IndexState = (typeof INDEX_STATES)[number];
 
 export interface IndexReport {
@@ -10,7 +13,7 @@ export interface IndexReport {
   readonly name: string;
   readonly documents: number;
   readonly bytes: number;
-  /** From 0 to 1. */
+  /** The progress of building the index, from 0 to 1. */
   readonly progress: number;
   readonly state: IndexState;
   /** How often a document could not be indexed. */

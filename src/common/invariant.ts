@@ -1,11 +1,13 @@
 /**
  * Assertions about our own code.
  *
- * A broken one throws a `Bug`. Nothing below the process catches it, and the process stops. Mistakes that others make
- * are not bugs: a peer's mistake is an effect, and a refusal to a client is a `fault`.
+ * A failed assertion throws a `Bug`, which normally ends the process. Do not assert on outside input: state machines
+ * report a peer's protocol violation as an effect, and a client gets an error reply (`fault.ts`).
  */
 
-/** A mistake in our own code. It is never caught, and the process stops. */
+/**
+ * A mistake in our own code. It ends the process, except during a command's evaluation, where only the command fails.
+ */
 export class Bug extends Error {
   override readonly name = 'Bug';
 }

@@ -1,4 +1,4 @@
-/** Which answers a partition keeps for writes that a gateway sends again (E7). */
+/** The limits of a partition's reply cache, from which a gateway's retried writes are answered (E7). */
 
 /** A partition keeps at least this many answers, and at most twice as many. `OK` does not count. */
 export const ANSWERS_MIN = 512;

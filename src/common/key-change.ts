@@ -1,12 +1,15 @@
-/** What has happened to a key, for keyspace notifications and for clients that cache what they read. */
+/**
+ * A change of a key, as reported for keyspace notifications and client-side caching. The same records also report on
+ * "marked" commands: commands that a server has tagged so that it can recognize their effects (`mark.ts`).
+ */
 import type { Key } from './ids.ts';
 import type { Mark } from './mark.ts';
 
 export interface KeyChange {
   readonly key: Key;
   /**
-   * The names that Redis gives to such changes (`set`, `expire`). Empty when a replica reports that it has the change,
-   * too.
+   * Redis' keyspace event names for the change (`set`, `expire`). Empty if a follower reports that it has applied the
+   * change.
    */
   readonly events: readonly string[];
   /** The mark of the command that made the change, if it had one. */
@@ -14,22 +17,22 @@ export interface KeyChange {
 }
 
 /**
- * Reports that a marked command has run, and that its reply follows. It precedes the command's changes, and names no
- * key.
+ * A pseudo-event without a key: a marked command has run, and its reply follows. The event precedes the command's
+ * changes.
  */
 export const RAN: readonly string[] = ['ran'];
 
-/** A marked command has found nothing, and its client is blocked. It names no key. */
+/** A pseudo-event without a key: a marked blocking command has found nothing, so its client is blocked. */
 export const WAITS: readonly string[] = ['waits'];
 
-/** A marked command has read the key, for a client that caches it. */
+/** A pseudo-event: a marked command has read the key, for a client that uses client-side caching. */
 export const READ: readonly string[] = ['read'];
 
 /** Whether the change is a `RAN`, `READ` or `WAITS` report. Reports concern only the server that made the mark. */
 export const isReport = ({ events: [event] }: KeyChange): boolean =>
   event === RAN[0] || event === READ[0] || event === WAITS[0];
 
-/** Redis counts none of these as a write: they concern consumer groups, or only say what a command has looked at. */
+/** The events that Redis does not count as modifications: changes of consumer groups, and reports of reads. */
 const NO_WRITES = /^(?:xgroup-|xsetid$|keymiss$|ran$|read$|waits$)/;
 
 /** Whether caches must drop the key. */

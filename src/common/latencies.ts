@@ -23,7 +23,7 @@ export class Latencies {
     this.#total += 1;
   }
 
-  /** The time within which this part of the commands (0 to 1) was answered; 0 if there were none. */
+  /** The latency in ms at the quantile `part` (0 to 1). Returns 0 if nothing was recorded. */
   quantile(part: number): number {
     let left = this.#total * part;
     const bucket = this.#counts.findIndex((count) => (left -= count) <= 0 && count > 0);

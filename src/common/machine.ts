@@ -1,9 +1,10 @@
 /**
- * The interface of every protocol in Piazza, so that one runner and one simulator can drive them all.
+ * The state machine interface that every protocol in Piazza implements, so that one runner and one simulator can drive
+ * them all.
  *
- * Effects are an ordered list: each is performed only after all effects before it have been started. An effect that
- * depends on something being durable is never in the same list as the write. The machine hears of the completed write
- * as an input, and the step for that input returns the effect.
+ * Effects are an ordered list: each is performed only after all earlier effects have been started. An effect that needs
+ * a write to be durable is never in the same list as that write. Instead, the write's completion arrives as a later
+ * input, and the step for that input returns the effect.
  */
 import type { Instant } from './time.ts';
 
@@ -14,6 +15,6 @@ export interface Machine<State, Input, Effect> {
    */
   step(state: State, input: Input): readonly Effect[];
 
-  /** When the machine wants a tick, if there is no other input before. */
+  /** When the state machine needs its next tick, unless another input arrives first. */
   wakeAt(state: State): Instant | undefined;
 }

@@ -11,7 +11,7 @@ import type { Brand } from './ids.ts';
 export type Mark = Brand<string, 'Mark'>;
 
 export interface Marked {
-  /** Identifies one start of one server, among all servers that receive a slave's changes. It contains no dots. */
+  /** Identifies the server process, uniquely among all that receive a slave's change reports. It contains no dots. */
   readonly server: string;
   readonly client: number;
   /** Rises with each command at that server. */

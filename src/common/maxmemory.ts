@@ -1,7 +1,10 @@
-/** `maxmemory` and its policy: the bound on the data of a whole cluster. Owners keep to it (`slave/eviction`). */
+/**
+ * The `maxmemory` limit on a whole cluster's data, and its eviction policy. Partition owners enforce the limit
+ * (`slave/eviction`).
+ */
 import { integer, oneOf, optional, record } from './wire/shape.ts';
 
-/** In the order in which Redis names them. */
+/** The eviction policies, in the order in which Redis lists them. */
 export const POLICIES = [
   'volatile-lru',
   'volatile-lfu',
@@ -17,14 +20,14 @@ export const POLICIES = [
 
 export type Policy = (typeof POLICIES)[number];
 
-/** The least frequently used key goes first. */
+/** Whether the policy evicts the least frequently used keys. */
 export const isLfu = (policy: Policy): boolean => policy === 'allkeys-lfu' || policy === 'volatile-lfu';
 
-/** The least recently modified key goes first. */
+/** Whether the policy evicts the least recently modified keys. */
 export const isLrm = (policy: Policy): boolean => policy === 'allkeys-lrm' || policy === 'volatile-lrm';
 
 export interface Maxmemory {
-  /** 0: no bound. */
+  /** The limit in bytes, or 0 for no limit. */
   readonly bytes: number;
   readonly policy: Policy;
 }
@@ -32,7 +35,7 @@ export interface Maxmemory {
 /** `lfu-log-factor` and `lfu-decay-time`. */
 export interface Lfu {
   readonly logFactor: number;
-  /** 0: counters never fall. */
+  /** The idle time after which a key's access counter is decremented. With 0, counters never decay. */
   readonly decayMinutes: number;
 }
 
@@ -44,19 +47,19 @@ export interface MaxmemoryChange {
   readonly policy?: Policy | undefined;
 }
 
-/** The start options of a server that differ from its `SettledOptions`. */
+/** The startup options that the operator has edited: those that differ from the server's `SettledOptions`. */
 export interface MaxmemoryEdit extends MaxmemoryChange {
-  /** As in `SettledOptions`. */
+  /** The server's `SettledOptions.writtenAt`. */
   readonly writtenAt?: number | undefined;
 }
 
 /**
- * A server's options that request no change from the cluster: their edit was already applied, or CONFIG REWRITE wrote
- * them.
+ * A server's startup options as the cluster last accounted for them: they were already applied, or CONFIG REWRITE wrote
+ * them. Restarting with these same options does not override the cluster's current values.
  */
 export interface SettledOptions {
   readonly options: Maxmemory;
-  /** The version of the cluster's record at the server's last CONFIG REWRITE. Left out if there has been none. */
+  /** The version of the cluster-wide settings at the server's last CONFIG REWRITE. Omitted if there was none. */
   readonly writtenAt?: number | undefined;
 }
 

@@ -7,12 +7,12 @@
  * replicas need not have the same memory.
  */
 
-/** A machine that is sold with 2 GiB has a little less. */
+/** The memory that is needed for the full limits. It is under 2 GiB, since a nominal 2 GiB host has a little less. */
 const ENOUGH_BYTES = 1.75 * 2 ** 30;
 
 /**
- * The divisor at 256 MiB, a third of which an idle server already uses. Lower limits would only refuse ordinary
- * commands.
+ * The largest factor by which limits are reduced. It is reached at 256 MiB of memory, a third of which an idle server
+ * already uses. Still lower limits would only refuse ordinary commands.
  */
 const DIVISOR_MAX = 8;
 

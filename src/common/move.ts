@@ -1,6 +1,6 @@
 /**
- * The progress of a move from or to another server. The state is in the journal, and is sent to all servers together
- * with the ACL users.
+ * The progress of a "move": a live migration of data from or to another Redis server. This state is stored in the
+ * cluster's metadata log, and is sent to all servers together with the ACL users.
  *
  *            BEGIN             OPEN        END
  *     none ────────► checking ──────► in ──────► ended ◄────── out ◄──────── none
@@ -13,8 +13,9 @@
  *
  * Invariants (protocol T1)
  *   1. Clients' writes are refused until the move is `ended` or `given-up`.
- *   2. Keys are deleted only after `in`, which begins once the cluster is found empty with clients' writes refused.
- *   3. A step that is repeated or late never takes a move back, and never changes another one.
+ *   2. A move deletes keys only after it has reached `in`. That stage begins once the cluster has been found empty
+ *      while clients' writes were refused.
+ *   3. A duplicate or late step never reverts a move to an earlier stage, and never affects a different move.
  */
 import { isName, NAME_WANTED } from './ids.ts';
 import { Failure } from './reply.ts';
@@ -38,7 +39,7 @@ export interface MoveChange {
 
 export const ID_LENGTH_MAX = 64;
 
-/** `words`: what follows `PIAZZA MOVE`. */
+/** Parses the arguments that follow `PIAZZA MOVE`. */
 export function moveChangeIn([word = '', ...ids]: readonly string[]): MoveChange | Failure {
   const step = STEPS.find((one) => one === word.toLowerCase());
   const [id, previous] = ids;
@@ -100,13 +101,13 @@ export const moveText = ({ id, stage }: Move): string => `the move ${id} ${STAGE
 
 export const readOnlyText = (one: Move): string => `clients may only read: ${moveText(one)}`;
 
-/** Why something that is meant for the move `id` does not fit the cluster. */
+/** Explains why a request for the move `id` is refused, given the cluster's current or last move. */
 export function mismatchText(last: Move | undefined, id: string): string {
   if (last?.id === id) return moveText(last);
   return isUnderWay(last) ? `another move is under way: ${moveText(last)}` : `no move ${id} is under way`;
 }
 
-/** What a client's write is answered while a move is under way. */
+/** The error that a client's write gets during a move. */
 export const readOnlyDuring = ({ stage }: Move): Failure =>
   new Failure(
     stage === 'out'

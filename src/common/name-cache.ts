@@ -1,12 +1,13 @@
 /**
- * The addresses of host names, so that no dial waits for DNS (protocol I18).
+ * A DNS cache, so that connecting to a peer does not depend on a working DNS (protocol I18).
  *
- * A lookup cannot be cancelled, and Node.js runs two at a time. So each name has one lookup under way at most. A dial waits a
- * moment for it, since a known address may have passed to another server. If DNS is slow, it takes what is known.
+ * A lookup cannot be cancelled, and Node.js runs only two at a time, so each name has at most one lookup in flight. A
+ * connection attempt waits briefly for a fresh answer, since a cached address may now belong to another server. If DNS
+ * is slow, the attempt uses the cached addresses.
  */
 import type { Clock } from './runner.ts';
 
-/** A working DNS answers within this time. A server's dial waits no longer if it has a cached answer. */
+/** How long a server waits for DNS before it falls back on cached addresses. A healthy DNS answers sooner. */
 const PATIENCE_MS = 100;
 
 /** How often servers look up the names of their peers. */
@@ -29,11 +30,11 @@ export type NameTrouble = (typeof NAME_TROUBLES)[number];
 export type Found = readonly string[] | Error;
 
 export interface NameDeps extends Pick<Clock, 'now' | 'after'> {
-  /** Calls back once, and never before it has returned. */
+  /** Resolves a name. Must call `done` exactly once, and asynchronously. */
   lookup(name: string, done: (found: Found) => void): void;
   /** Whether DNS has said that there is no such name. */
   isDenial(error: Error): boolean;
-  /** What `addressesOf` gives for some name has changed. */
+  /** Called when the result of `NameCache.addressesOf` has changed for any name. */
   onChange(): void;
 }
 
@@ -55,8 +56,8 @@ interface Entry {
 
 export class NameCache {
   /**
-   * Whether an address is used after DNS has denied it. Servers do that, since they check whom they have reached.
-   * A client would send its password and its writes to whoever has that address now.
+   * Whether to keep using an address that DNS no longer returns. This is safe for servers, which verify their peers'
+   * identity. A client would send its password and its writes to whoever has that address now.
    */
   holdsOn = false;
   readonly #deps: NameDeps;
@@ -163,7 +164,7 @@ export class NameCache {
     entry.refused = [...others, address];
   }
 
-  /** Whether the name has another address, and neither that one nor this has been refused. */
+  /** Whether `address` and at least one other address of the name are not on the `refused` list. */
   hasUntried(name: string, address: string): boolean {
     const refused = this.#entries.get(name)?.refused ?? [];
     const untried = this.addressesOf(name).filter((one) => !refused.includes(one));
@@ -181,8 +182,8 @@ export class NameCache {
     if (good === undefined) return answer;
     const others = answer.filter((address) => address !== good);
     if (others.length < answer.length) return [good, ...others];
-    // An address may have passed to another server, as happens among pods. That server refuses the greeting, which
-    // costs a redial.
+    // DNS no longer returns the last good address. It may now belong to another server, as is common with Kubernetes
+    // pods. That server would refuse the handshake, which costs a reconnect.
     if (!this.holdsOn || this.#isOfOther(name, [good])) return answer;
     return this.#isOfOther(name, answer) ? [good, ...answer] : [...answer, good];
   }
@@ -200,13 +201,13 @@ export class NameCache {
     return confirmedAt === -Infinity ? [] : answer;
   }
 
-  /** What a later start needs: the last good address, and then the others. */
+  /** The addresses to persist for the next start of the process, with the last good address first. */
   keptOf(name: string): readonly string[] {
     const { answer = [], good } = this.#entries.get(name) ?? {};
     return good === undefined ? answer : [good, ...answer.filter((address) => address !== good)];
   }
 
-  /** `addresses`: what `keptOf` gave in an earlier start. */
+  /** Seeds the cache with the addresses that `keptOf` returned in an earlier run of the process. */
   restore(name: string, addresses: readonly string[]): void {
     const entry = this.#entryOf(name);
     if (entry.answer.length === 0) entry.answer = addresses;

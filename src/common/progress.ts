@@ -1,6 +1,7 @@
 /**
- * Tells work that takes long from a hang (protocol, B1). A loop whose length grows with the data notes progress, and a slave's
- * heartbeat worker reads the count while the main thread is still in that loop. It also reads which command is at work (B4).
+ * Distinguishes long-running work from a hang (protocol, B1). Every loop whose length grows with the data increments a
+ * shared progress counter. A slave's heartbeat thread reads that counter while the main thread is still in the loop,
+ * and also reads which command is running (B4).
  *
  * Work in proportion to a command's size need not note progress: each command gets a time allowance for that.
  *
@@ -11,10 +12,13 @@ const COUNT = 0;
 const COMMAND = 1;
 const ALLOWANCE = 2;
 
-/** An even number, since the cells share their memory with 64-bit fields. */
+/** The number of 32-bit shared cells. It must be even, to align the 64-bit fields in the same buffer. */
 export const PROGRESS_CELLS = 4;
 
-/** Several times what it takes to parse, copy or compare a word and a byte. The largest command is allowed 15 s. */
+/**
+ * The time allowance per argument and per byte: several times the cost of parsing, copying or comparing them. The
+ * largest command gets 15 s.
+ */
 const MS_A_WORD = 0.005;
 const MS_A_BYTE = 0.000_02;
 
@@ -26,7 +30,7 @@ const plusLength = (sum: number, { length }: Buffer): number => sum + length;
 /** The cells need no atomic operations: only one thread writes them, and a reader may see them a moment late. */
 let cells: Uint32Array = new Uint32Array(PROGRESS_CELLS);
 
-/** Some bounded piece of work is done, such as a command, a page or an element. It costs about a nanosecond. */
+/** Call this after each bounded piece of work, such as a command, a page or an element. It costs about a nanosecond. */
 export function noteProgress(): void {
   cells[COUNT] = (cells[COUNT] ?? 0) + 1;
 }
@@ -46,7 +50,7 @@ export function noteSize(args: readonly Buffer[]): void {
   if (ms >= 1) cells[ALLOWANCE] = Math.max(ms, cells[ALLOWANCE] ?? 0);
 }
 
-/** The loop has turned, so the allowance ends. */
+/** Resets the time allowance. Called once the event loop has completed a turn. */
 export function noteTurn(): void {
   cells[ALLOWANCE] = 0;
 }
@@ -57,7 +61,7 @@ export function noteProgressIn(shared: Uint32Array): void {
 }
 
 export interface Progress {
-  /** Changes whenever the main thread gets on with anything. */
+  /** A counter that changes whenever the main thread makes progress. */
   readonly progress: number;
   /** The fingerprint of the command that is being evaluated; 0: none. */
   readonly command: number;

@@ -1,6 +1,6 @@
 /**
- * The version of Redis that INFO, HELLO and scripts name. Clients decide by it which commands they can send, and 8 would promise
- * search.
+ * The Redis version that INFO, HELLO and scripts report. Clients infer the available commands from it, and version 8
+ * would make them rely on the search commands.
  */
 export const REDIS_VERSION = '7.4.0';
 

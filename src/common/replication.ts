@@ -8,20 +8,23 @@ export type Replication = (typeof REPLICATIONS)[number];
 
 /** The properties of a replication protocol that code outside its implementation needs. */
 export interface Traits {
-  /** Whether every member of a partition can answer reads that are as strong as the owner's. */
+  /** Whether every replica can answer reads with the same consistency as the partition's owner. */
   readonly isReadAnywhere: boolean;
-  /** Whether clients may send any command to any slave, which passes on what concerns others. */
+  /** Whether clients may send any command to any slave, which forwards it to the right slave if needed. */
   readonly isServedAnywhere: boolean;
-  /** Whether all slaves that hold a key vote on its writes, so that one of them can veto these. */
+  /** Whether all replicas of a key vote on each write, so that any replica can veto it. */
   readonly isVotedOn: boolean;
   /** Whether a write is done when a majority of the members has it. Otherwise all must have it. */
   readonly isMajorityEnough: boolean;
   /**
-   * Whether the members of a partition elect its owner, count its epochs, and change their list themselves. Otherwise
-   * the coordination server does all that.
+   * Whether a partition's replicas elect the owner, assign epochs, and change membership themselves. Otherwise the
+   * coordination server does all that.
    */
   readonly isSelfGoverned: boolean;
-  /** Whether live slaves keep what they hold of a forfeited partition. Otherwise it starts again empty. */
+  /**
+   * Whether live slaves keep their data of a lost partition when an operator accepts the loss (`PIAZZA FORFEIT`).
+   * Otherwise the partition restarts empty.
+   */
   readonly isKeptWhenForfeited: boolean;
 }
 

@@ -1,8 +1,8 @@
 /**
  * Points in time. There are two kinds, which must never be mixed.
  *
- * An `Instant` is monotonic and only has a meaning on this machine. It is for windows, leases and waits. A `Stamp` is
- * the wall-clock time on which the members of a partition agree. It is only for expiry. Durations are plain numbers
+ * An `Instant` is monotonic time, meaningful only on this host. It is used for timeouts and leases. A `Stamp` is the
+ * wall-clock time on which a partition's replicas agree. It is used only for key expiry. Durations are plain numbers
  * whose names end in `Ms`.
  */
 import type { Brand } from './ids.ts';
@@ -11,7 +11,7 @@ import { invariant } from './invariant.ts';
 /** Milliseconds of a monotonic clock, with fractions. */
 export type Instant = Brand<number, 'Instant'>;
 
-/** Milliseconds since 1970, according to the authority of a partition. */
+/** Milliseconds since 1970, by the clock of a partition's owner. */
 export type Stamp = Brand<number, 'Stamp'>;
 
 export function instant(ms: number): Instant {
@@ -25,8 +25,8 @@ export function stamp(ms: number): Stamp {
 }
 
 /**
- * Before every instant, but only just: a wait that begins here is not over while the process is young. Slaves send this
- * value to each other.
+ * The time of an event that has not happened: 1 ms before the monotonic clock's zero. A timeout counted from here has
+ * not yet expired just after the process starts; see `LONG_AGO`. Slaves send this value to each other.
  */
 export const NEVER = instant(-1);
 
@@ -42,17 +42,17 @@ export const later = (a: Instant, b: Instant): Instant => (a > b ? a : b);
 export const laterStamp = (a: Stamp, b: Stamp): Stamp => (a > b ? a : b);
 
 /**
- * How far two clocks may drift apart, as a share of the time. Subtract it to rely on a lease; add it to wait for its
- * end.
+ * The maximum drift between two clocks, as a fraction of the elapsed time. A lease's holder shortens the lease by this
+ * fraction, and whoever waits for it to expire waits that much longer.
  */
 export const DRIFT = 0.01;
 
 /**
- * How long a machine may have been suspended without its clocks showing it. It is more than the grain of the time since
- * boot (10 ms), and more than a wall clock strays in a second while it is being adjusted (0.5 ms). The holder of a
- * lease ends it this much earlier (protocol P5).
+ * The longest suspension of a host that may go undetected. It exceeds both the resolution of the uptime (10 ms), and
+ * the wall clock's maximum slew per second (0.5 ms). A lease's holder treats the lease as expired this much earlier
+ * (protocol P5).
  */
 export const SLEEP_ALLOWANCE_MS = 25;
 
-/** Every wait that begins here is over, even if the process is young. With `NEVER` it would not be. */
+/** The distant past. Unlike with `NEVER`, any timeout counted from here has expired, even just after startup. */
 export const LONG_AGO = instant(-Number.MAX_SAFE_INTEGER);

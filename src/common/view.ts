@@ -1,8 +1,10 @@
 /**
  * The view: which slaves are in the cluster, and which of them hold which partition, under which epoch.
  *
- * The coordination server writes it to its journal; slaves, the gateway and clients keep copies. It is a value: a
- * change makes a new one. The view says what *is*. What *should be* is decided by `coordination/placement`.
+ * The coordination server writes the view to its metadata log (journal); slaves, gateways and clients keep copies. A
+ * view is immutable, and describes the actual placement. The desired placement is decided by `coordination/placement`.
+ *
+ * A partition's "configuration" is its list of replicas ("members"), with a version number, the epoch.
  *
  * Invariants
  *   1. A configuration of epoch 0 has no members: its partition has not been created yet.
@@ -14,7 +16,7 @@ import type { Replication } from './replication.ts';
 import type { ScriptErrors } from './script-errors.ts';
 import type { Sickness } from './message/health.ts';
 
-/** A slave together with its store. A member is identified by both (protocol N3). */
+/** A replica's identity: the slave's name together with the id of its data directory (protocol N3). */
 export interface Member {
   readonly slave: SlaveId;
   readonly store: StoreId;
@@ -33,8 +35,8 @@ export interface Configuration {
   /** The boot nonce that the owner had when it was made owner. After a restart it needs a new epoch (protocol F5). */
   readonly ownerNonce: string;
   /**
-   * The epoch under which the partition was forfeited and started again, empty. Older data no longer counts (protocol
-   * N5).
+   * The epoch in which an operator reset the lost partition to empty (a "forfeit"). Data from earlier epochs is invalid
+   * (protocol N5).
    */
   readonly since?: Epoch;
 }
@@ -46,14 +48,14 @@ export interface Configuration {
 export const ELECTIONS_MAX = 2 ** 32;
 
 /**
- * A forced quorum raises the epoch to a multiple of `step`, and at least to `first`, which no cluster reaches otherwise
- * (J13).
+ * When an operator forces a quorum, the epoch jumps to a multiple of `step` that is at least `first`. Epochs never get
+ * that high otherwise (J13).
  */
 const FORCED = { first: 2 ** 44, step: 2 ** 16, stepsMin: 16, secondsMax: 2 ** 32 - 2 ** 20 };
 
 /**
- * The epoch after a forced quorum. It exceeds any epoch that the lost voters have used and, being derived from the
- * clock, those of an earlier forced quorum.
+ * The epoch after a forced quorum. It exceeds any epoch that the lost replicas of the journal may have used. Because it
+ * is derived from the clock, it also exceeds the epochs of any earlier forced quorum.
  */
 export function forcedEpochAfter(last: number, wallMs: number): number {
   const { first, step, stepsMin, secondsMax } = FORCED;
@@ -69,7 +71,7 @@ export const forcedAtOf = (epoch: number): number | undefined =>
 export const lossEpochOf = ({ epoch, since }: Configuration): number =>
   Math.max(since ?? 0, epoch - (epoch % (epoch < FORCED.first ? ELECTIONS_MAX : FORCED.step)));
 
-/** The part of a configuration that every later one must repeat. */
+/** The fields that must be carried over to each later configuration of the partition. */
 export const historyOf = ({ since }: Configuration): Pick<Configuration, 'since'> =>
   since === undefined ? {} : { since };
 
@@ -84,16 +86,14 @@ export interface SlaveRecord {
   readonly port: number;
   /** The port for other slaves. */
   readonly peerPort: number;
-  /** The port for reads from replicas. Undefined, as in journals from before this port existed: `port` is used. */
+  /** The port for reads from replicas. If undefined, as in journals of earlier versions, `port` is used. */
   readonly readPort?: number | undefined;
   readonly pid: number;
-  /**
-   * Slaves in the same zone may fail together. Undefined, as in journals from before there were zones: no zone is set.
-   */
+  /** The slave's failure zone: slaves in the same zone may fail together. Undefined if no zone is set. */
   readonly zone?: string | undefined;
   /**
-   * The order in which slaves started or returned; later is higher. Used where every slave is a gateway. Undefined
-   * counts as 0.
+   * The slave's rank in the order of starts and rejoins; later is higher, and undefined counts as 0. Used only if every
+   * slave is also a gateway.
    */
   readonly arrival?: number | undefined;
   /** Undefined if unknown, as with earlier versions. */
@@ -101,9 +101,12 @@ export interface SlaveRecord {
   readonly stage: Stage;
   /** Undefined if the slave's machine has no known problem. */
   readonly sick?: Sickness | undefined;
-  /** An operator has forgotten this dead member. No fence waits for it, and it leaves the list when it holds nothing (F11). */
+  /**
+   * Set if an operator has removed this dead slave with `PIAZZA FORGET`. No failover waits for it, and it leaves the
+   * view once it is no longer a member of any partition (F11).
+   */
   readonly isGivenUp?: boolean | undefined;
-  /** This slave was refused because it has writes that the cluster lacks (N6). Only an operator can forget it. */
+  /** Set if the slave was refused for having writes that the cluster lacks (N6). Only an operator can remove it. */
   readonly hasOtherHistory?: boolean | undefined;
 }
 
@@ -116,19 +119,19 @@ export interface ClusterSettings {
   readonly replicas: number;
   readonly minCopies: number;
   /**
-   * No partition goes on with fewer members (protocol F9). Until this minimum is in force, it is kept in
-   * `membersMinDue`.
+   * The minimum number of members that a partition needs to keep operating (protocol F9). Until the minimum takes
+   * effect, its value is kept in `membersMinDue`.
    */
   readonly membersMin?: number | undefined;
   readonly membersMinDue?: number | undefined;
   readonly tokens: number;
   readonly replication: Replication;
   readonly heartbeatMs: number;
-  /** The failure timeout, by the name that it has on the wire and on disk. */
+  /** The failure timeout (`--failure-timeout`). The field's name is fixed by the wire and disk formats. */
   readonly windowMs: number;
   readonly promiseMs: number;
   readonly requestTimeoutMs: number;
-  /** How many databases clients can use. Left out by coordination servers from before there were several. */
+  /** How many databases clients can use. Omitted by old versions that supported only one database. */
   readonly databases?: number | undefined;
   /** The number of databases if it is above 256, which earlier versions do not accept in `databases`. */
   readonly manyDatabases?: number | undefined;
@@ -136,14 +139,14 @@ export interface ClusterSettings {
    * The processor time that a script or a transaction may use. By default it is derived from `busy-reply-threshold`.
    */
   readonly scriptTimeLimitMs?: number | undefined;
-  /** Default: `undo`. */
+  /** Whether a failed script's writes are rolled back. Defaults to `undo`. */
   readonly scriptErrors?: ScriptErrors | undefined;
 }
 
 /**
- * Whether the cluster is in symmetric mode: three `piazza-server`s or more, with two replicas in force for every write (F9).
- * Each machine is slave, coordination server and gateway at once, so failures are judged by machine. On the wire and on disk,
- * only the presence of `membersMin` tells the mode.
+ * Whether the cluster is in symmetric mode: three or more `piazza-server`s, where every write requires two replicas
+ * (F9). Each host is slave, coordination server and gateway at once, so a host is treated as failing as a whole. On the
+ * wire and on disk, the mode is indicated only by the presence of `membersMin`.
  */
 export const isSymmetric = ({ membersMin }: Pick<ClusterSettings, 'membersMin'>): boolean =>
   membersMin !== undefined;

@@ -1,16 +1,18 @@
 /**
- * Group commit for clients that write again as soon as they are answered. Left alone, they fall into several groups, and each group
- * costs a commit at every replica. So the writes of such clients wait for each other, and leave as one *wave*.
+ * Group commit for closed-loop clients, which write again as soon as they get a reply. Without coordination they drift
+ * into several groups, and each group costs a commit at every replica. So their writes are held briefly, and sent
+ * together as one *wave*.
  *
- *     arrive ─► held ─► all that are expected are back, or the deadline ─► release ─► away ─► answered ─► arrive …
+ *     arrive ─► held ─► all expected clients have written, or deadline ─► release ─► away ─► answered ─► arrive …
  *
- * A client is a member after many prompt returns, so independent clients are neither held nor expected. A member is expected only if
- * its last round trip would bring it back before the deadline, so nobody waits for the clients of a slow slave. The caller keeps the
- * commands; this only says when they go.
+ * A client "returns" when it sends its next write, and becomes a *member* of the wave after many prompt returns. Other
+ * clients are neither delayed nor waited for. The wave waits for a member only if that member's last round trip
+ * predicts a return before the deadline, so it never waits for clients of a slow slave. The caller holds the commands;
+ * this module only decides when to send them.
  *
  * Invariants
  *   1. No write is held for longer than its client's last write took, apart from the lateness of a timer.
- *   2. While `mustWait` has said yes and nothing is released, a timer is set.
+ *   2. After `mustWait` has returned true, a timer stays set until the writes are released.
  */
 import type { Clock } from './runner.ts';
 import { after, FOREVER, type Instant, LONG_AGO } from './time.ts';
@@ -35,7 +37,7 @@ const HELD_MS_MAX = 20;
 /** A wave expects at most this many members back. More clients fill their commits without waiting. */
 const AWAY_MAX = 4 * WAVE_WRITES_MAX;
 
-/** What a late return takes from a client's score. */
+/** The amount by which a client's score drops when its next write comes late. */
 const LATE_PENALTY = 3;
 
 export interface WaveOptions {
@@ -53,8 +55,8 @@ export class Writer {
   score = 0;
   sentAt = LONG_AGO;
   /**
-   * `tookMs` runs from sending the last write to its answer; `roundTripMs` from sending the write before to the arrival
-   * of the last.
+   * `tookMs` is the latency of the client's last write. `roundTripMs` is the time from sending its second-to-last write
+   * until its last write arrived here.
    */
   tookMs = 0;
   roundTripMs = 0;
@@ -65,7 +67,7 @@ export class Wave {
   readonly #limits: WaveLimits;
   readonly #onDeadline: () => void;
   #held: Writer[] = [];
-  /** The members that were released and are not back. */
+  /** The members whose writes were released, and whose next write has not arrived yet. */
   readonly #away = new Set<Writer>();
   /** The earliest deadline of the held writes. */
   #deadline = FOREVER;
@@ -73,14 +75,14 @@ export class Wave {
   #expected: number | undefined;
   #cancelTimer: (() => void) | undefined;
 
-  /** `onDeadline` must send the held writes on, and so lead to `release`. */
+  /** `onDeadline` must send the held writes, and call `release`. */
   constructor({ clock, waveLimits = WAVE_LIMITS }: WaveOptions, onDeadline: () => void) {
     this.#clock = clock;
     this.#limits = waveLimits;
     this.#onDeadline = onDeadline;
   }
 
-  /** Notes a write. Returns whether it belongs to the wave. */
+  /** Records the arrival of a write. Returns whether the write belongs to the wave, and so may be held. */
   arrive(writer: Writer, now: Instant): boolean {
     writer.open += 1;
     if (writer.open > 1) return writer.isHeld;
@@ -118,7 +120,9 @@ export class Wave {
     return true;
   }
 
-  /** Also forgets members that have been away for two of their round trips. */
+  /**
+   * Counts the members that should return by the deadline. Drops members that are absent for twice their round trip.
+   */
   #countExpected(now: Instant): number {
     let count = 0;
     for (const writer of this.#away) {
@@ -136,7 +140,7 @@ export class Wave {
     this.#cancelTimer = undefined;
   }
 
-  /** To be called whenever writes are sent on. The held ones must be among them. */
+  /** Call this whenever writes are sent. All held writes must be sent with them. */
   release(): void {
     if (this.#held.length === 0) return;
     this.#stopTimer();

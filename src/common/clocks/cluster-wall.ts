@@ -1,6 +1,7 @@
 /**
- * A slave's wall clock: its own (`steady-wall.ts`), unless the other slaves' clocks contradict it. Then the
- * coordination server sends their time, which the slave advances by its monotonic clock (protocol U7).
+ * A slave's wall clock. It normally follows the host's clock (`steady-wall.ts`). If that disagrees with the other
+ * slaves' clocks, the coordination server sends their time, and the slave advances it by its monotonic clock (protocol
+ * U7).
  *
  * The received time lags by the message's delay, so it never expires a key early.
  */

@@ -1,18 +1,18 @@
 /**
- * Lateness: how much more time slaves get to answer because the machines are busy.
+ * Derives from recent delays how much extra time ("slack") slaves get to answer while the hosts are overloaded.
  *
  *     s1   ──┤late├─────────┤late├──►     again and again: it is slow, and will be late again
  *     s2   ──────────┤ late ├───────►     at about the same time as others: they share a busy machine
  *     s3   ──────────────┤   late          alone, for the first time: it may be dead
  *
- * A single delay proves nothing, so two are needed: two of the same slave, two of this server, or one each of two
- * slaves. Delays are forgotten after some seconds. The idea is from Lifeguard (Dadgar et al., 2018): a failure detector
- * that knows that everything is slow should not declare slaves dead for it.
+ * A single delay proves nothing, so slack requires two: both from the same slave, both from this server, or one each
+ * from two slaves. Delays are forgotten after some seconds. The idea is from Lifeguard (Dadgar et al., 2018): a failure
+ * detector that knows that everything is slow should not declare slow nodes dead.
  */
 import type { SlaveId } from '../ids.ts';
 import type { Instant } from '../time.ts';
 
-/** Stands for this server itself. */
+/** The key under which this server's own delays are recorded. */
 export const OURSELVES = undefined;
 type Party = SlaveId | typeof OURSELVES;
 
@@ -21,15 +21,15 @@ interface Spell {
   readonly at: Instant;
 }
 
-/** The two longest delays of each party, the longer first. */
+/** The two longest recent delays of each slave and of this server, the longer first. */
 export type Lateness = Map<Party, readonly Spell[]>;
 
-/** Shorter delays are normal on a quiet machine, too. */
+/** Delays below this are ignored, since they also occur on an idle host. */
 const LATE_MS_MIN = 100;
 const LATE_MS_MAX = 1_500;
 /** In this time a delay loses half of its weight. */
 const HALF_LIFE_MS = 4_000;
-/** The next delay may be longer than the last, so the extra time is this multiple of it. */
+/** The ratio of slack to observed delay. It is above 1 because the next delay may be longer than the last. */
 const SLACK_PER_LATENESS = 4;
 
 const weightOf = ({ ms, at }: Spell, now: Instant): number => ms * 2 ** ((at - now) / HALF_LIFE_MS);
@@ -41,21 +41,21 @@ export function noteLate(lateness: Lateness, party: Party, ms: number, now: Inst
   lateness.set(party, spells.slice(0, 2));
 }
 
-/** Records a slack as the delays that would cause it, so that it decays as they would. */
+/** Records a slack value as the two delays that would produce it, so that it decays like measured delays. */
 export function noteSlack(lateness: Lateness, slackMs: number, now: Instant): void {
   noteLate(lateness, OURSELVES, slackMs / SLACK_PER_LATENESS, now);
   noteLate(lateness, OURSELVES, slackMs / SLACK_PER_LATENESS, now);
 }
 
 /**
- * How much longer than the failure timeout this slave may be silent. Without a slave: how much longer any answer may
- * take.
+ * How much longer than the failure timeout `slave` may be silent. If `slave` is omitted, returns the extra time allowed
+ * for any reply.
  */
 export function slackOf(lateness: Lateness, now: Instant, slave?: SlaveId): number {
   let worst = 0;
   let second = 0;
   for (const [party, spells] of lateness) {
-    // If this server itself is late again and again, everything that it hears from slaves is late, too.
+    // Both of this server's own delays count: if it stalls repeatedly, it also receives all slaves' messages late.
     for (const spell of party === slave || party === OURSELVES ? spells : spells.slice(0, 1)) {
       const weight = weightOf(spell, now);
       if (weight > worst) [worst, second] = [weight, worst];

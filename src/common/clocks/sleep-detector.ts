@@ -8,11 +8,12 @@
  *      wall       ├──────────────┤         elapsed 61.2 s      differ by more than the allowance: slept
  *      uptime     ├──────────────┤
  *
- * The pause of a virtual machine does not show if its host stops all three, as QEMU does for guests with the clock source
- * kvm-clock (`kvmclock_vm_state_change`). Nothing in the guest can tell, so the contract names this exception.
+ * A paused virtual machine goes undetected if its host stops all three clocks, as QEMU does for guests that use
+ * kvm-clock (`kvmclock_vm_state_change`). The guest cannot notice such a pause, so Piazza's guarantees exclude this
+ * case.
  *
- * Setting the wall clock looks the same, and has the same effect: all leases are dropped. That costs a round trip, but
- * keeping a lease for too long could return old values.
+ * Setting the wall clock looks like a sleep, and has the same effect: all leases are dropped. That costs a round trip,
+ * but keeping a lease for too long could cause stale reads.
  *
  * Clocks can only be compared if they are read at the same moment, and a thread may lose the processor between two
  * readings. So the monotonic clock is read before and after the others, and if too much time has passed, all are read
@@ -34,15 +35,15 @@ const UPTIME_EVERY_MS = 1_000;
 const WALL_GRAIN_MS = 1.5;
 
 /**
- * If two readings are further apart than this, they are repeated. After LOOKS_MAX attempts the last one counts, because
- * a false alarm is better than an endless loop.
+ * If reading the clocks takes longer than this, they are read again. After LOOKS_MAX attempts the last reading is used,
+ * because a false alarm is better than an endless loop.
  */
 const LOOK_MS_MAX = 1;
 const LOOKS_MAX = 10;
 
 /**
- * Differences between the clocks accumulate for one to two of these periods. So several short sleeps during a lease are
- * noticed, and clock drift does not add up.
+ * How often the baseline reading advances. The baseline is one to two of these periods old: old enough to notice
+ * several short sleeps during a lease, but not so old that clock drift adds up.
  */
 const BASELINE_MS = 1_000;
 
@@ -89,9 +90,9 @@ export class SleepDetector {
   }
 
   /**
-   * Reads the wall clock, and the monotonic time at which that was. Returns whether the uptime must be read, too: from
-   * time to time, and whenever the wall clock has moved oddly, even a little. It may have been set back by just the time
-   * that the machine slept.
+   * Reads the wall clock together with the monotonic clock. Returns whether the uptime must be read too, which is the
+   * case periodically, and after even a small jump of the wall clock. The wall clock may have been set back by almost
+   * exactly the duration of a sleep.
    */
   #look(): boolean {
     const ahead = this.#wall - this.#monotonic;

@@ -1,27 +1,27 @@
 /**
  * The clock by which keys expire: the wall clock, ignoring brief jumps forward.
  *
- * Somebody sets a machine's clock an hour ahead, and back again after some seconds. A slave that had believed it would have
- * removed all keys with less than an hour to live. So a step ahead is believed only after it has lasted for a minute, and
- * until then time goes on as the monotonic clock measures it:
+ * Suppose that somebody sets the host's clock an hour ahead, and corrects it some seconds later. A slave that followed
+ * the jump would have expired all keys with less than an hour to live. So a forward jump is accepted only after it has
+ * lasted for a minute. Until then, time advances by the monotonic clock:
  *
  *      wall clock              ┌──────┐
  *                       ───────┘      └───────────────────
  *      steady           ──────────────────────────────────
  *
- * A step back expires no key early, so it is believed at once. If the clock returns within a minute, that is believed
- * at once, too. A suspension of the machine does not count as a step, because the time since boot advances as well.
+ * A backward jump expires no key early, so it is accepted at once. So is a forward jump that undoes it within a minute.
+ * A suspension of the host does not count as a jump, because the time since boot advances as well.
  */
 import type { Clocks } from './sleep-detector.ts';
 import { type Stamp, stamp } from '../time.ts';
 
-/** Smaller steps are believed at once: time daemons correct clocks by such steps. */
+/** Jumps up to this size are accepted at once, since time daemons make such corrections. */
 const STEP_MS = 1_000;
 
-/** How long a step ahead must last, and for how long the time before a step back is remembered. */
+/** How long a forward jump must last to be accepted, and how long a backward jump is remembered. */
 const SETTLING_MS = 60_000;
 
-/** How far the wall clock is ahead of the monotonic clock, and since which monotonic time. */
+/** An offset of the wall clock from the monotonic clock, and the monotonic time at which it was recorded. */
 interface Lead {
   readonly ms: number;
   readonly since: number;
@@ -29,11 +29,11 @@ interface Lead {
 
 export class SteadyWall {
   readonly #clocks: Clocks;
-  /** The lead that is currently believed. */
+  /** The offset that is currently accepted. */
   #leadMs: number;
-  /** The lead that was believed before the last step back. */
+  /** The offset that was accepted before the last backward jump. */
   #before: Lead | undefined;
-  /** A step ahead that is not believed yet. */
+  /** The offset after a forward jump that has not been accepted yet. */
   #doubted: Lead | undefined;
   /** How long the machine had been suspended in total, at the last check. */
   #sleptMs: number;
@@ -64,7 +64,7 @@ export class SteadyWall {
     if (isSame(this.#before, lead) && isRecent(this.#before, lead)) return true;
     if (isSame(this.#doubted, lead)) return !isRecent(this.#doubted, lead);
     this.#doubted = lead;
-    // Reading the time since boot opens a file, so it is done only after a step ahead.
+    // Reading the time since boot opens a file, so it is done only after a forward jump.
     const slept = this.#sleepMs() - this.#sleptMs;
     this.#sleptMs += slept;
     this.#leadMs += slept;

@@ -1,4 +1,4 @@
-/** Where a server listens: the setting is the same for both servers. */
+/** The listen address setting, shared by `coordination-server` and `slave-server`. */
 export const hostSetting = {
   kind: 'text',
   form: 'host',

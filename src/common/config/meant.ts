@@ -5,9 +5,9 @@
  *     PIAZZA_ID="s1"                          s1: docker run --env-file keeps quotes, and a CR at the end
  *     PIAZZA_PORT=tcp://10.96.0.12:7000       nothing: Kubernetes sets it for a Service named piazza
  *
- * A password is taken as it is, except for a line break at its end. A path is taken as it is if a file or a directory
- * has exactly this name. An empty text does not select the default: it often comes from a script that has failed to
- * find a password or a directory, and then the default would be wrong.
+ * A password is used verbatim, except for a trailing line break. A path is used verbatim if a file or directory has
+ * exactly that name. An empty value does not select the default: it often comes from a script that failed to look up a
+ * password or a directory, and then the default would be wrong.
  */
 import type { Setting } from './setting.ts';
 
@@ -29,8 +29,8 @@ export const isFromPlatform = (name: string, value: string): boolean =>
   (name.endsWith('_NAME') && value.startsWith('/'));
 
 /**
- * Kubernetes documentation, "Service", section "Environment variables"; Docker documentation, "Legacy container links", section
- * "Environment variables".
+ * The names of the variables that the platforms set. See the sections "Environment variables" in Kubernetes'
+ * documentation of "Service", and in Docker's of "Legacy container links".
  */
 const PLATFORM_NAMES =
   /_SERVICE_HOST$|_SERVICE_PORT(_[A-Z0-9_]+)?$|_PORT_\d+_(TCP|UDP|SCTP)(_[A-Z_]+)?$|_ENV_/;

@@ -18,7 +18,7 @@ export function nearest(word: string, candidates: readonly string[]): string | u
   return best;
 }
 
-/** `peerPort`, `peer_port` and `--Peer-Port` all mean `peer-port`. */
+/** Normalizes a name, so that `peerPort`, `peer_port` and `--Peer-Port` all match `peer-port`. */
 const flat = (word: string): string =>
   word
     .toLowerCase()
@@ -36,7 +36,7 @@ function distance(a: string, b: string): number {
     const next = [i];
     for (let j = 1; j <= b.length; j += 1) {
       const change = (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      // Two rows and two columns back: before both letters.
+      // A transposition builds on the cell two rows and two columns back, which precedes both swapped letters.
       const isSwapped = j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
       const swap = isSwapped ? (before[j - 2] ?? Infinity) + 1 : Infinity;
       next.push(Math.min(change, swap, (row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1));

@@ -1,8 +1,9 @@
 /**
  * Checks of settings that are valid on their own but do not fit together.
  *
- * If they cannot work, it is a complaint and the program does not start. If they work, but probably not as intended, it
- * is a warning. Each message says which options to change, and all problems are reported at once.
+ * A combination that cannot work is an error ("complaint"), and the program does not start. A combination that works,
+ * but probably not as intended, gets a warning. Each message says which options to change, and all problems are
+ * reported at once.
  */
 import { isAnyHost, isLoopback, PORT_MAX } from '../address.ts';
 import { traits } from '../replication.ts';
@@ -15,7 +16,7 @@ interface Relation<Config> {
   readonly otherwise: (config: Config, hostOption: string) => string;
 }
 
-/** Whoever joins a cluster is given its data, so that takes a secret as soon as other machines can reach it. */
+/** A server that other hosts can reach needs a cluster secret, because any server that joins receives the data. */
 const mustHaveSecret: Relation<CoordinationConfig | SlaveConfig> = {
   kind: 'complaint',
   holds: ({ host, secretFile, protectedMode }) =>
@@ -52,10 +53,13 @@ export interface Findings {
   readonly warnings: readonly string[];
 }
 
-/** Datagrams can get lost. With fewer heartbeats per window, one or two lost ones would look like a death. */
+/**
+ * The minimum number of heartbeats per failure timeout. With fewer, one or two lost datagrams would look like a
+ * failure.
+ */
 const HEARTBEATS_PER_WINDOW_MIN = 3;
 
-/** Leases are renewed every third of their length, and a slave that gets none for a whole window counts as cut off. */
+/** The renewals per lease duration. A slave that gets no renewal for a whole failure timeout counts as cut off. */
 const LEASE_RENEWALS = 3;
 
 const PARTITIONS_PER_SLAVE = 16;

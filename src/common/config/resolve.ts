@@ -5,9 +5,9 @@
  *     PIAZZA_PORT=2 ──┤ the first one given ─► check ─► defaults ─► relations ─► config, or all complaints
  *     { "port": 3 } ──┘
  *
- * All values are checked against the same schema, and a complaint quotes the setting as the user wrote it. An unknown
- * name is an error on the command line and in the file, which are only for Piazza. In the environment, which other
- * programs use too, it is only a warning.
+ * All values are checked against the same schema, and an error message ("complaint") quotes the setting as the user
+ * wrote it. An unknown name is an error on the command line and in the file. In the environment it only causes a
+ * warning, because other programs use the environment too.
  */
 import { invariant, unreachable } from '../invariant.ts';
 import { contradictionIn, fieldsIn } from '../util/json-fields.ts';
@@ -91,7 +91,7 @@ interface Content {
   readonly entries: ReadonlyMap<string, unknown>;
 }
 
-/** The settings in the file, or a complaint as a string. */
+/** Parses the settings file. A string result is an error message. */
 function contentOf({ name, text }: Sources['file'] & object): Content | string {
   let content: unknown;
   try {
@@ -166,7 +166,7 @@ function inFile(
   return { raw, place: `${file.name}: "${option}": ${shown(setting, JSON.stringify(written))}` };
 }
 
-/** The value, if there is one, or a complaint. An option and its alias must agree. */
+/** Parses the values that were given for a setting. It is an error if an option and its alias have different values. */
 function valueIn(
   setting: Setting,
   found: readonly FoundValue[],
@@ -182,7 +182,7 @@ function valueIn(
   return { complaint: `${places} are the same setting with different values: remove one of them` };
 }
 
-/** A password must not get into a log. */
+/** A value as it is quoted in messages. Passwords are masked, so that they never reach a log. */
 const shown = (setting: Setting, text: string): string =>
   setting.kind === 'text' && setting.form === 'password' && text !== '' ? '…' : text;
 
@@ -214,7 +214,7 @@ export function configFileIn(
   return 'complaint' in found ? found : { name: found.value as string | undefined }; // A path is a text.
 }
 
-/** Warns of variables that begin like ours but belong to none of our programs. Most of them are typing errors. */
+/** Warns of `PIAZZA_*` variables that none of our programs know. Most of them are typos. */
 export function unknownVariables(env: Sources['env']): readonly string[] {
   const known = [
     ...Object.values(programs).flatMap(({ settings }) => Object.values(settings).flatMap(variablesOf)),
@@ -233,7 +233,7 @@ function didYouMean(word: string, known: readonly string[], dashes: string): str
 }
 
 /**
- * Derived defaults need the settings that they derive from, so this takes as many rounds as the longest chain of them.
+ * Fills in the defaults. A default may derive from another setting's default, so this repeats until all are resolved.
  */
 function withDefaults(
   settings: Settings,

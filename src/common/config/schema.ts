@@ -38,7 +38,7 @@ export interface Program {
   readonly name: ProgramName;
   readonly summary: string;
   readonly settings: Settings;
-  /** A command line, and what it does. */
+  /** Examples for `--help`: pairs of a command line and its description. */
   readonly examples: readonly (readonly [string, string])[];
 }
 

@@ -1,4 +1,4 @@
-/** Who may join the cluster: the settings are the same for both servers. */
+/** The settings that control who may join the cluster, shared by all server programs. */
 import type { Settings } from './setting.ts';
 
 export const secretSettings = {

@@ -1,4 +1,4 @@
-/** The settings of the Sentinel that a coordination server has. */
+/** The settings of the coordination server's built-in Sentinel. */
 import { PORT_MAX } from '../address.ts';
 import type { Settings } from './setting.ts';
 

@@ -3,7 +3,7 @@ import { unreachable } from '../invariant.ts';
 import { type Derived, isRequired, type Setting } from './setting.ts';
 import { listed } from './value.ts';
 
-/** The description, whether the setting is required or which values it can have, and its alias. */
+/** A setting's help text: its description, then "(required)" or its choices, then its alias. */
 export const described = (setting: Setting): string =>
   withValues(setting) + (setting.alias === undefined ? '' : ` (also --${setting.alias})`);
 

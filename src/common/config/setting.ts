@@ -28,7 +28,7 @@ export type Derived =
   | { readonly derive: 'same'; readonly of: string }
   /** A directory within `folder`, named after the value of the other setting. */
   | { readonly derive: 'below'; readonly of: string; readonly folder: string }
-  /** Depends on the value of the other setting. */
+  /** A default that is looked up in `values` by the value of the other setting. */
   | {
       readonly derive: 'by';
       readonly of: string;
@@ -51,7 +51,7 @@ interface Common {
 export interface IntegerSetting extends Common {
   readonly kind: 'integer';
   readonly preset?: number | Extract<Derived, { derive: 'sum' }>;
-  /** Instead of a default: the setting may be left out, and then has no value at all. */
+  /** The setting has no default. It may be omitted, and is then undefined. */
   readonly isOptional?: true;
   readonly min: number;
   readonly max: number;

@@ -144,7 +144,7 @@ export const slaveSettings = {
     group: 'Advanced',
     preset: 30_000,
     min: 100,
-    // Two weeks. A timer holds no more than 24 days.
+    // Two weeks. Node's timers are limited to about 24 days.
     max: 1_209_600_000,
     unit: 'ms',
     what: 'ms after which a slave checks all its data again; with much data, one slow pass follows the other',

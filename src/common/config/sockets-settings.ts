@@ -1,4 +1,4 @@
-/** The setting for the sockets of clients, in both servers. */
+/** The setting that selects the socket implementation for client connections, shared by all server programs. */
 import type { Settings } from './setting.ts';
 
 export const socketsSettings = {

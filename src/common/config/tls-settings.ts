@@ -1,4 +1,4 @@
-/** How the connections of clients are encrypted: the settings are the same for both servers. */
+/** The TLS settings for client connections, shared by all server programs. */
 import type { Settings } from './setting.ts';
 
 /**
@@ -12,7 +12,7 @@ export interface TlsRules {
   /** `ciphers` is for TLS 1.2 and `ciphersuites` for TLS 1.3, both in OpenSSL's syntax. */
   readonly ciphers?: string | undefined;
   readonly ciphersuites?: string | undefined;
-  /** Clients have a Unix socket, and cannot use TCP at all. */
+  /** Set if only other servers may use the TCP port. Clients must use the Unix socket. */
   readonly isForServersOnly?: boolean;
 }
 

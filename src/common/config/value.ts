@@ -1,9 +1,8 @@
 /**
- * Turns what a user wrote into the value of a setting, or into a complaint that says what is expected.
+ * Parses what a user wrote into the value of a setting, or returns an error ("complaint") that says what is expected.
  *
- * The input is text (command line, environment) or any JSON value (file). Whatever it is, the result is a value or a
- * complaint, never an exception. A complaint is the end of a sentence; the caller puts the source of the value in front
- * of it.
+ * The input is text (command line, environment) or any JSON value (file). No input causes an exception. A complaint is
+ * a sentence fragment such as "must be a path"; the caller prefixes it with the source of the value.
  */
 import { isName, NAME_WANTED } from '../ids.ts';
 import { unreachable } from '../invariant.ts';
@@ -62,7 +61,7 @@ function wantedInteger({ isMemoryValue, powerOfTwo, unit, min, max }: IntegerSet
   return `${number} from ${min} to ${max}${unit === undefined ? '' : ` (${unit})`}`;
 }
 
-/** As in Redis. */
+/** The maximum number of bind addresses, as in Redis. */
 const BINDS_MAX = 16;
 
 function isBind(text: string): boolean {
@@ -133,7 +132,7 @@ function parseList(setting: ListSetting, raw: unknown): Parsed {
   const texts: readonly unknown[] = Array.isArray(raw) ? raw : [raw];
   const items: (Address | string)[] = [];
   const parse = itemParser(setting);
-  // Commas separate several items. A variable needs this, since it is a single text; elsewhere it does no harm.
+  // Items may be separated by commas. Environment variables need this, since they cannot be repeated.
   for (const text of texts.flatMap((one) => (typeof one === 'string' ? one.split(',') : [one]))) {
     const item = typeof text === 'string' ? parse(text.trim()) : undefined;
     if (item === undefined) return complaint(`must be ${wanted(setting)}`);
@@ -168,7 +167,7 @@ function wholeNumber(
 
 const isPowerOfTwo = (number: number): boolean => number >= 1 && Number.isInteger(Math.log2(number));
 
-/** `a, b or c` */
+/** Joins words as in `a, b or c`. */
 export const listed = (words: readonly string[]): string =>
   words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} or ${words.at(-1) ?? ''}`;
 

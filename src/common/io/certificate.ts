@@ -26,7 +26,7 @@ export interface Certificate {
 /**
  * Calls `use` with the certificate, and again with each replacement. If `use` throws, the previous certificate stays.
  *
- * @throws an Error with a message for a person if the first certificate cannot be used.
+ * @throws an Error with a user-facing message if the first certificate cannot be used.
  */
 export function followCertificate(
   files: CertificateFiles,
@@ -53,7 +53,7 @@ export function followCertificate(
   for (const file of [files.cert, files.key, files.ca])
     if (file !== undefined)
       watchFile(file, { interval: LOOK_EVERY_MS, persistent: false }, () => {
-        // Certificate and key are replaced one after the other.
+        // Wait before reloading, because the certificate file and the key file are not replaced at the same instant.
         clearTimeout(reading);
         reading = setTimeout(readAgain, LOOK_EVERY_MS).unref();
       });

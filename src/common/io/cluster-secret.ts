@@ -1,12 +1,13 @@
 /**
- * The secret that all servers of a cluster share (`--secret-file`). Connections between them are then encrypted, and
- * nobody without it can open one.
+ * The secret that all servers of a cluster share (`--secret-file`). It encrypts and authenticates the connections
+ * between servers.
  *
  *     first line of the file ─► connections that this server opens
  *     every line             ─► connections that others open
  *
- * A byte order mark is no part of a secret, but servers of version 0.1.0 take it for one. So a server whose file has a mark
- * opens connections as they do, and every server accepts both.
+ * A byte order mark (BOM) is not part of a secret, but version 0.1.0 treats it as such. For compatibility, a server
+ * whose file has a BOM includes the BOM in the secret for outgoing connections, and every server accepts each secret
+ * with and without a BOM.
  *
  * Connections use TLS 1.2 with a pre-shared key, so no certificates are needed. The file is read again when it changes.
  * So the secret can be replaced while the cluster runs: add the new one as a second line everywhere, then put it first
@@ -27,8 +28,8 @@ const KEY_BYTES = 32;
 const IDENTITY_DIGITS = 8;
 
 /**
- * The timeout of a TLS handshake. A busy machine may need seconds for one. Starting over would keep it even busier, and
- * its servers might never find each other.
+ * The timeout of a TLS handshake, which can take seconds on an overloaded host. A shorter timeout would cause retries
+ * that add to the load, so that the servers might never connect.
  */
 export const HANDSHAKE_MS_MAX = 5_000;
 
@@ -42,7 +43,7 @@ const TLS = {
 } as const;
 
 interface SharedKey {
-  /** Names the key without telling anything about it. */
+  /** The PSK identity: a public name that reveals nothing about the key. */
   readonly identity: string;
   readonly psk: Buffer;
 }
@@ -56,7 +57,7 @@ export class ClusterSecret {
   readonly file: string;
   #keys: Keys;
 
-  /** @throws an Error with a message for a person if the file holds no secret, or if everybody can read it. */
+  /** @throws an Error with a user-facing message if the file holds no secret, or is world-readable. */
   constructor(file: string, log: Log) {
     this.file = file;
     this.#keys = keysIn(file);
@@ -94,7 +95,7 @@ export class ClusterSecret {
 /** Whether the other side of an encrypted connection has proved that it knows the secret. */
 export const knowsSecret = (encrypted: TLSSocket): boolean => encrypted.getCipher().name === SECRET_CIPHER;
 
-/** Undefined if no file is set. */
+/** Loads the secret from `file`. Returns undefined if no file is configured. */
 export const secretIn = (file: string | undefined, log: Log): ClusterSecret | undefined =>
   file === undefined ? undefined : new ClusterSecret(file, log);
 

@@ -1,7 +1,7 @@
 /**
- * The DNS addresses of a server's peers. They are refreshed in the background, and saved in the file `addresses` of its
- * directory, so that the server can start while DNS is down. The file is JSON, with the addresses of each name, and can
- * be deleted at any time.
+ * Persists the IP addresses that the host names of a server's peers resolve to, so that the server can start while DNS
+ * is down. They are refreshed in the background, and saved in the file `addresses` in the data directory. That file is
+ * a JSON object from names to addresses, and can be deleted at any time.
  */
 import { readFileSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
@@ -18,11 +18,11 @@ const FILE = 'addresses';
 
 const isAddress = (one: unknown): one is string => typeof one === 'string' && isIP(one) > 0;
 
-/** To be called before the server resolves any name. */
+/** Loads the saved addresses into the name cache. Call this before the server resolves any name. */
 export function restoreNames(dir: string, log: Log): void {
   names.holdsOn = true;
   try {
-    const kept = JSON.parse(readFileSync(join(dir, FILE), 'utf8')) as object; // Anything else throws, or has no lists.
+    const kept = JSON.parse(readFileSync(join(dir, FILE), 'utf8')) as object; // Other JSON throws or is skipped.
     for (const [name, addresses] of Object.entries(kept))
       if (Array.isArray(addresses)) names.restore(name, addresses.filter(isAddress));
   } catch (error) {
@@ -42,7 +42,7 @@ export class KeptNames {
   #isSaving = false;
   #hasFailed = false;
 
-  /** `dir` is undefined if the server has no directory. `hosts` returns every host that it may have to dial. */
+  /** `dir` is undefined if the server has no data directory. `hosts` returns every host that the server may dial. */
   constructor(dir: string | undefined, hosts: () => Iterable<{ readonly host: string }>, log: Log) {
     this.#dir = dir;
     this.#hosts = hosts;

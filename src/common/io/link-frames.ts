@@ -9,20 +9,20 @@
  * once, into its own buffer. This file does not know what the types mean.
  *
  * Invariants
- *   1. Any bytes, however they are split, give frames, a wait for more, or an offence. Nothing follows an offence.
+ *   1. Any input yields frames, a wait for more bytes, or a protocol error ("offence"). No frame follows an error.
  *   2. The frames do not depend on how the bytes were split into chunks.
  */
 import { invariant } from '../invariant.ts';
 import { beforeAllocating } from '../util/large-buffers.ts';
 
-/** The largest frame, including its type byte. It has room for the largest entry: what a write does, and its answer. */
+/** The maximum frame size, including the type byte. It fits the largest log entry: a write's changes plus its reply. */
 export const FRAME_MAX = 1024 * 1024 * 1024;
 
 const HEADER_BYTES = 4;
 
 /**
- * The first bytes of a TLS handshake, as a server with a secret sends them. Read as a length they mean 352 MiB, which
- * no first frame has.
+ * The first two bytes of a TLS handshake, which a peer with a cluster secret sends. Read as a frame length they would
+ * mean 352 MiB, and a real first frame is never that large.
  */
 const TLS_START = 0x1603;
 
@@ -76,8 +76,8 @@ export class FrameCutter {
       frames.push(chunk.subarray(bodyAt, bodyAt + length));
       return bodyAt + length;
     }
-    // The buffer is not filled with zeros. So memory is only used as bytes arrive, and not 1 GiB for a mere claim to
-    // send as much. All of it is overwritten before the frame is handed over.
+    // The buffer is not zero-filled, so physical memory is used only as bytes arrive: a header alone cannot consume 1
+    // GiB. Every byte is overwritten before the frame is returned.
     beforeAllocating(length);
     this.#body = Buffer.allocUnsafeSlow(length);
     this.#bodyFill = 0;

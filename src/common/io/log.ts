@@ -65,8 +65,8 @@ function logWith(options: LogOptions, threshold: Threshold): Log {
 export const oneLine = (text: string): string => text.replaceAll(/[\u0000-\u001f\u007f]+/g, ' ');
 
 /**
- * How often a write to a full pipe is tried before the line is given up. A reader that has stopped must not stop the
- * cluster.
+ * The number of attempts to write to a full pipe before the line is dropped. A stalled log reader must not block the
+ * server.
  */
 const WRITE_TRIES = 100;
 
@@ -76,8 +76,8 @@ export function writeToStandardError(line: string): void {
 }
 
 /**
- * Synchronous, so that nothing is lost if the process ends right after it. Never throws, since the error could not be
- * reported anywhere.
+ * Writes synchronously, so that nothing is lost if the process exits right afterwards. Never throws, since the error
+ * could not be reported anywhere.
  */
 export function writeAll(fd: 1 | 2, text: string): void {
   const bytes = Buffer.from(text);

@@ -1,4 +1,4 @@
-/** The `NameCache` of this thread, on the system's resolver, and how sockets use it. */
+/** This thread's DNS cache (a `NameCache` backed by the system's resolver), and helpers that make sockets use it. */
 import { lookup } from 'node:dns';
 import { isIP, type LookupFunction, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
@@ -8,7 +8,9 @@ import { type Found, NameCache } from '../name-cache.ts';
 import { codeOf } from '../util/thrown.ts';
 import { machineClock } from './clock.ts';
 
-/** At its start a server must know which addresses are its own, so it gives DNS more time than a dial does. */
+/**
+ * The DNS timeout at startup. It is longer than for dialling, since a server must learn which addresses are its own.
+ */
 const START_PATIENCE_MS = 3_000;
 
 export const nameChanges = new Set<() => void>();
@@ -23,10 +25,10 @@ export const names = new NameCache({
   onChange: () => nameChanges.forEach((listener) => listener()),
 });
 
-/** `localhost` never needs DNS. */
+/** Whether the host needs a DNS lookup. IP addresses and `localhost` do not. */
 export const isName = (host: string): boolean => isIP(host) === 0 && host !== 'localhost' && host !== '';
 
-/** Node.js expects the answer in a later turn. */
+/** A socket `lookup` function that uses the cache. Node.js requires the callback to be called asynchronously. */
 const cachedLookup: LookupFunction = (name, _, done) =>
   names.resolve(name, (found) =>
     process.nextTick(() => {
@@ -81,7 +83,10 @@ export const isOwnAddress = (address: string): boolean =>
     .flat()
     .some((own) => own?.address === plainAddress(address));
 
-/** Where to listen for this host. If no known address is one of this machine, the name is left to the system. */
+/**
+ * The local address to listen on for `host`. If none of the name's known addresses is local, returns the name itself,
+ * for the operating system to resolve.
+ */
 export async function addressToBind(host: string): Promise<string> {
   if (!isName(host)) return host;
   const own = (await addressesOf(host, START_PATIENCE_MS)).find(isOwnAddress);

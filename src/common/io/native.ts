@@ -1,5 +1,5 @@
 /**
- * Functions of the C library and of libuv, called through the package `koffi`, where it works.
+ * Calls functions of the C library and of libuv through the optional FFI package `koffi`.
  *
  * These calls have no bounds checks: always pass a buffer together with its own length.
  */
@@ -7,7 +7,9 @@ import { createRequire } from 'node:module';
 
 export type Call = (...args: readonly (number | bigint | Uint8Array | Int32Array)[]) => number;
 
-/** What we use of `koffi`. Where it is not installed, its own types are missing, too. */
+/**
+ * The part of `koffi`'s API that we use. It is declared here because the package and its types may not be installed.
+ */
 export interface Koffi {
   load(path: string): { func(definition: string): unknown };
   proto(definition: string): unknown;

@@ -6,8 +6,8 @@
  *     FF FE "a" 00       as PowerShell 5 redirects it     → "a"
  *     "a"                everything else                  → as it is
  *
- * Bytes that are no text in any of these forms stay as they are, so that whoever wants text can refuse them (`isUtf8`),
- * and nothing is replaced silently.
+ * Bytes that are invalid in these encodings are never replaced silently. They stay invalid in the result, so that a
+ * caller that needs text can reject them (`isUtf8`).
  */
 import { isUtf8 } from 'node:buffer';
 import { StringDecoder } from 'node:string_decoder';
@@ -19,7 +19,7 @@ export { isUtf8 };
 /** The byte order mark in UTF-8. */
 export const MARK = Buffer.from([0xef, 0xbb, 0xbf]);
 
-/** The end of a complaint about a file. */
+/** The error text for a file with invalid bytes. The caller puts the file's name in front. */
 export const NOT_UTF8 = 'has bytes that are not UTF-8: save the file as UTF-8';
 
 type Form = 'bytes' | 'utf16le' | 'utf16be';
@@ -30,10 +30,10 @@ const START_BYTES = 3;
 /** A byte that never occurs in UTF-8. */
 const NO_TEXT = Buffer.from([0xff]);
 
-/** Half of a pair of UTF-16 units, without the other half. */
+/** Matches a lone UTF-16 surrogate. */
 const HALF = /(\p{Surrogate})/u;
 
-/** The text of a small file. */
+/** Converts the whole content of a small file to UTF-8 without a byte order mark. */
 export function plainBytes(bytes: Buffer): Buffer {
   const text = new PlainText();
   return Buffer.concat([text.push(bytes), text.end()]);

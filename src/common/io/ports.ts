@@ -2,13 +2,15 @@
  * Binds ports, if needed with the same number for TCP and UDP, and explains in plain words when a port is not
  * available.
  *
- * The system chooses a free port for one protocol only, and the number may be taken in the other one. So it is asked
- * again until both are free.
+ * When the system picks a free TCP port, the same number may already be in use for UDP. So the pick is repeated until
+ * the number is free for both.
  */
 import { formatAddress } from '../address.ts';
 import { codeOf } from '../util/thrown.ts';
 
-/** There are thousands of free ports, so this many failures in a row are no coincidence. */
+/**
+ * The maximum number of picks. There are thousands of free ports, so this many failures in a row are no coincidence.
+ */
 const PICKS_MAX = 20;
 
 export interface Bound {

@@ -1,13 +1,13 @@
 /**
  * The CPU priority and scheduling policy of a server.
  *
- * A server that has to wait for a processor answers late, and is declared dead if that goes on. Root may ask for ten
- * times the usual share, which the service files in deploy/systemd provide. Other users keep the usual share, and so
- * does a server that was started with `nice`.
+ * A server that has to wait for a CPU answers late, and is declared dead if that goes on. So a server that runs as root
+ * raises its CPU share tenfold; the service files in deploy/systemd have the same effect. The share stays unchanged for
+ * other users, and for a server that was started with `nice`.
  *
- * Servers that share a processor preempt each other whenever input arrives, so each event-loop turn would handle
- * little. The thread that serves clients therefore lets others finish first (sched(7), SCHED_BATCH). By then more input
- * has arrived, and one turn handles all of it. If a processor is idle, the thread runs at once.
+ * Servers that share a CPU would preempt each other whenever input arrives, so each event-loop turn would handle little
+ * work. The thread that serves clients therefore uses SCHED_BATCH (sched(7)), and does not preempt other threads. While
+ * it waits, more input arrives, which one turn then handles together. If a CPU is idle, the thread runs at once.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
@@ -39,9 +39,9 @@ export function lowerThreadPriority(): void {
 }
 
 /**
- * Linux divides the processors among sessions first, and then among the processes of each. Only the leader of a session
- * may change its share. Otherwise, in a terminal, everything else that runs there would get a larger share as well, and
- * keep it.
+ * The file that holds the session's nice value. Linux divides CPU time among sessions first, and then among each
+ * session's processes. We write this file only if the server is the session leader. Otherwise a server that is started
+ * in a terminal would permanently raise the share of everything else in that terminal.
  */
 const AUTOGROUP = '/proc/self/autogroup';
 

@@ -1,5 +1,6 @@
 /**
- * The life of a program. It is started once, and stopped by a signal, by the end of its parent, or by itself.
+ * The lifecycle of a server process. It starts once, and stops on a signal, when its parent exits, or by its own
+ * choice.
  *
  *     start ──► running ──(SIGTERM, SIGINT, parent gone, end)──► stopping ──► exit
  *       │          │                                                │
@@ -8,8 +9,8 @@
  * SIGHUP, SIGUSR1 and SIGUSR2 do not end the program. SIGQUIT (Ctrl-\) does, like a crash, and SIGTSTP (Ctrl-Z)
  * suspends it, as usual. Node ignores SIGPIPE, so if the log's reader exits, only the write fails.
  *
- * This is the only place that catches a `Bug`. It only reports it and exits. The service manager then starts the
- * process again, from what is durable.
+ * An uncaught `Bug` ends up here, where it is logged before the process exits. The service manager then restarts the
+ * process, which recovers from its durable state.
  *
  * Exit status: 0 if it was stopped as intended; 1 if it failed, had a bug, or took too long to stop; 128 + the signal's
  * number after a second signal.
@@ -34,8 +35,8 @@ import { withoutSecrets } from '../text/hidden-secrets.ts';
 import { watchLateness } from '../clocks/io/thread-lateness.ts';
 
 /**
- * How long a graceful stop may take: longer than children get (5 s), and less than the 10 s after which containers are
- * killed.
+ * The timeout of a graceful stop. It is longer than the 5 s that child processes get to stop, and shorter than the 10 s
+ * after which containers are killed.
  */
 const STOP_TIMEOUT_MS = 8_000;
 
@@ -46,16 +47,19 @@ const STOP_TIMEOUT_MS = 8_000;
 const STOP_MS_MIN = 2_000;
 
 /**
- * The signals that a server survives. SIGHUP comes when the terminal is closed, and must be ignored here, because Node
- * undoes at its start what `nohup` has set. At SIGUSR1 Node opens the port of its debugger unless the program listens
- * for the signal. (Node 20 does not have `--disable-sigusr1`.) Programs that rotate logs send any of the three.
+ * The signals that a server ignores; log rotation tools send any of the three. SIGHUP also arrives when the terminal is
+ * closed, and `nohup` does not help, because Node resets signal handling at startup. On SIGUSR1, Node would open its
+ * debugger port unless the program handles the signal. (Node 20 does not have `--disable-sigusr1`.)
  */
 const IGNORED_SIGNALS = ['SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const;
 
 /** How long a stop may take after the parent has ended: enough to close the store. */
 const ORPHAN_STOP_MS = 1_000;
 
-/** The number of an inherited pipe. It closes when the process that started this one ends, for whatever reason. */
+/**
+ * The environment variable that holds the descriptor of an inherited pipe. The pipe closes when the parent process
+ * ends, for whatever reason.
+ */
 export const PARENT_FD_VARIABLE = 'PIAZZA_PARENT_FD';
 
 export interface Running {
@@ -69,7 +73,7 @@ export interface Ending {
   end(why: string, status?: number): void;
   /** Exits with status 1 at once. `line` is logged, and should say what to do. */
   fail(line: string): never;
-  /** Starts again at once, in the same process. Where it cannot, it exits with status 1. `why` is logged. */
+  /** Restarts the program at once in the same process, or exits with status 1 if that fails. `why` is logged. */
   restart(why: string): never;
 }
 
@@ -235,8 +239,8 @@ class Life {
 }
 
 /**
- * Node restores the settings of its terminal when it exits, and Node 20 aborts if the terminal has been closed
- * meanwhile. It leaves out descriptors that the program has closed itself.
+ * Closes the descriptors of terminals that have gone away. On exit, Node restores the terminal settings of each
+ * descriptor that is still open, and Node 20 aborts if the terminal no longer exists.
  */
 function closeDeadTerminals(terminals: readonly number[]): void {
   for (const fd of terminals) if (!isatty(fd)) closeSync(fd);

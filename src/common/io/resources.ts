@@ -1,4 +1,4 @@
-/** The memory, the uptime and the disk of this process, as it reports them. */
+/** Measures this process's memory use, memory limits, uptime and disk space. */
 import { readFileSync, statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 
@@ -27,8 +27,8 @@ function systemText(path: string): string | undefined {
 }
 
 /**
- * The hard memory limit under cgroup v1. Node.js reports the soft limit there (Docker's `--memory-reservation`), which
- * kills no process.
+ * The hard memory limit under cgroup v1. Node.js reports the soft limit there (Docker's `--memory-reservation`), but
+ * exceeding that does not get a process killed.
  */
 export function hardLimitV1(read = systemText): number | undefined {
   const group = /^\d+:(?:[^:]*,)?memory(?:,[^:]*)?:(.*)$/m.exec(read('/proc/self/cgroup') ?? '')?.[1];
@@ -39,8 +39,8 @@ export function hardLimitV1(read = systemText): number | undefined {
 }
 
 /**
- * How large a store may become under `ulimit -v`, or systemd's `LimitAS`; undefined without such a limit. It gets half of what is
- * left, since threads and large values need address space, too.
+ * The maximum size of the store's memory map under `ulimit -v` or systemd's `LimitAS`; undefined without such a limit.
+ * The map gets half of the available address space, since threads and large values need some too.
  */
 export function mapBytesMax(): number | undefined {
   const limit = /^Max address space +(\d+)/m.exec(systemText('/proc/self/limits') ?? '')?.[1];
@@ -48,7 +48,10 @@ export function mapBytesMax(): number | undefined {
   return Math.max(MAP_BYTES_MIN, Math.floor((Number(limit) - RESERVED_BYTES) / 2 ** 21) * 2 ** 20);
 }
 
-/** Whether `malloc` can fail for a few megabytes. Linux usually grants them, and kills a process later (proc(5), `overcommit_memory`). */
+/**
+ * Whether a `malloc` of a few megabytes can fail. Usually it cannot, because Linux overcommits memory and kills a
+ * process later (proc(5), `overcommit_memory`).
+ */
 export function mayRefuseMemory(): boolean {
   const limits = systemText('/proc/self/limits');
   const isLenient = /^[01]$/m.test(systemText('/proc/sys/vm/overcommit_memory') ?? '');
@@ -57,7 +60,7 @@ export function mayRefuseMemory(): boolean {
 
 let lastResidentBytes = 0;
 
-/** On Linux this opens a file. While the process has no descriptor left, the last figure stands. */
+/** The resident set size. On Linux, reading it opens a file; if no descriptor is left, the last value is returned. */
 export function residentBytes(): number {
   try {
     lastResidentBytes = process.memoryUsage.rss();
@@ -84,7 +87,7 @@ function anonymousBytes(): number {
   return lastAnonymousBytes ?? residentBytes();
 }
 
-/** `dir` is undefined if the process keeps nothing on disk. */
+/** The process's current resource usage. `dir` is its data directory, or undefined if it has none. */
 export const resourcesOf = (
   dir: string | undefined,
 ): Pick<Usage, 'memoryBytes' | 'memoryLimitBytes' | 'uptimeMs' | 'disk'> => ({
@@ -100,7 +103,7 @@ function spaceAt(dir: string): Space | undefined {
     // File systems that make inodes as needed, such as Btrfs, report a total of 0.
     return { ...spaceOf(stats), ...(stats.files > 0 && { freeInodes: stats.ffree }) };
   } catch {
-    // The figure is left out. Whoever writes to the directory reports what is wrong with it.
+    // Omit the disk space. The code that writes to the directory will report the problem.
     return undefined;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Starts the program again in the same process (execve), so that whoever waits for it, or knows its pid, notices nothing. To the
- * rest of the cluster it is a crash and a new start.
+ * Restarts the program in the same process (execve). The pid stays the same, so a parent or service manager notices
+ * nothing. To the rest of the cluster it looks like a crash and a new start.
  */
 import { readdirSync, writeSync } from 'node:fs';
 
@@ -11,7 +11,10 @@ import { startPrompt } from './priority.ts';
 /** The environment variable that lists the times of recent restarts, in milliseconds since 1970. */
 const VARIABLE = 'PIAZZA_RESTARTS';
 
-/** The most restarts within `PERIOD_MS`. A disk that damages data more often needs an operator. */
+/**
+ * The maximum number of restarts within `PERIOD_MS`. Restarts repair corrupted data, and a disk that corrupts data more
+ * often than this needs an operator.
+ */
 const RESTARTS_MAX = 3;
 const PERIOD_MS = 600_000;
 
@@ -23,7 +26,7 @@ export interface Inheritance {
   readonly env?: Readonly<Record<string, string>> | undefined;
   /** The bytes that were read from standard input. */
   readonly input?: Buffer | undefined;
-  /** Descriptors that stay open, beside the first three. */
+  /** The file descriptors that must stay open, in addition to 0, 1 and 2. */
   readonly descriptors?: readonly number[];
 }
 

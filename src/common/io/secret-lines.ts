@@ -1,6 +1,6 @@
 /**
- * Reads files of secrets and passwords, one in each line. Servers and clients read them in the same way, however they were
- * saved: blanks at the edge, empty lines, carriage returns and a byte order mark are no part of a secret.
+ * Reads files that hold one secret or password per line, for both servers and clients. Leading and trailing whitespace,
+ * empty lines, carriage returns and a byte order mark are ignored.
  */
 import { readFileSync, statSync } from 'node:fs';
 
@@ -9,7 +9,7 @@ import { linesIn, MARK } from './plain-text.ts';
 
 const READABLE_BY_OTHERS = 0o004;
 
-/** The strings have one character per byte. */
+/** The content of a secrets file, as latin1 strings (one character per byte). */
 export interface SecretLines {
   readonly lines: readonly string[];
   /**
@@ -19,7 +19,7 @@ export interface SecretLines {
   readonly marked: string | undefined;
 }
 
-/** Throws an Error with a message for a person, also if every user of this machine could read the file. */
+/** Reads a secrets file. Throws an Error with a user-facing message if the file is missing or world-readable. */
 export function secretLinesOf(file: string): SecretLines {
   const stat = statSync(file, { throwIfNoEntry: false });
   if (stat === undefined)

@@ -1,4 +1,4 @@
-/** Warnings that strangers can cause as often as they like: at most one a second is logged, and the others are counted. */
+/** Rate-limits a warning that remote peers can trigger at will: one per second is logged, and the rest are counted. */
 import type { Log } from './log.ts';
 
 const LINES_EVERY_MS = 1_000;

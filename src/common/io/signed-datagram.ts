@@ -1,6 +1,5 @@
 /**
- * Signs datagrams, so that only somebody with the key can have sent them: their last 16 bytes depend on the key and on
- * everything before them.
+ * Authenticates datagrams by appending a 16-byte HMAC of their content.
  *
  * The sequence numbers in the datagrams already detect replays.
  */

@@ -1,6 +1,6 @@
 /**
- * How a slave proves that a store is its own: the store's id is the fingerprint of a public key, and whoever speaks for
- * the store signs with the private key. That key never leaves the store's directory.
+ * Lets a slave prove that it owns a store (a data directory). The store's id is the fingerprint of a public key, and
+ * the slave signs its claims with the matching private key, which never leaves that directory.
  *
  *     private key ──► public key ──► 0000 │ 112 bits of its SHA-256: the store's id
  *          └── signs a claim ──► proof: 32 bytes public key │ 64 bytes signature

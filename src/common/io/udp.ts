@@ -1,6 +1,6 @@
 /**
- * UDP sockets that send to addresses only, not to names. Left to itself, Node asks its resolver about each datagram,
- * even if it is given an address. That costs more than sending.
+ * UDP sockets that send only to IP addresses, not to host names. By default Node calls its resolver for each datagram,
+ * even for an IP address, which costs more than the send itself.
  */
 import { createSocket, type Socket } from 'node:dgram';
 

@@ -2,16 +2,16 @@
  * Keeps a port available by evicting silent connections. The port takes a limited number of connections, so anyone
  * could otherwise lock out all others by connecting and sending nothing.
  *
- *     connected ─► waits ─┬─► leaves: has shown a secret, or sent a request
- *         ▲               └─► is closed, if it has waited longest when the last place is taken
- *         └── comes back when its request has been answered
+ *     connected ─► waits ─┬─► is exempt, once it has authenticated or sent a request
+ *         ▲               └─► is closed, if it has waited longest when the connection limit is reached
+ *         └── waits again when its request has been answered
  */
 import type { Server, Socket } from 'node:net';
 
 import { endsOf } from '../address.ts';
 
 export class WaitingRoom {
-  /** All open connections, by `endsOf`. */
+  /** All open connections, keyed by their endpoints (`endsOf`). */
   readonly #open = new Map<string, Socket>();
   /** The connections that may be evicted, longest waiting first. */
   readonly #waiting = new Set<string>();

@@ -1,9 +1,9 @@
 /**
- * Finds arguments and variables that are not UTF-8. Node reads all of them as UTF-8 and puts U+FFFD for every other byte, so a key, a
- * path or a password would silently be another one.
+ * Finds command-line arguments and environment variables that are not valid UTF-8. Node replaces invalid bytes with
+ * U+FFFD, which would silently change a key, a path or a password.
  *
- * Whoever means the character U+FFFD itself must be able to type it. Linux keeps the bytes of both: /proc/self/cmdline and
- * /proc/self/environ, see proc(5). Other systems do not, so nothing is found there.
+ * A literal U+FFFD must still be allowed, so the check reads the original bytes from /proc/self/cmdline and
+ * /proc/self/environ (proc(5)). On systems other than Linux, it finds nothing.
  */
 import { readFileSync } from 'node:fs';
 
@@ -16,7 +16,10 @@ const ADVICE = 'is not UTF-8. Use a terminal and a locale with UTF-8';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** Complaints without the words themselves, which may be passwords. `argv` and `env` are those of this process. */
+/**
+ * Returns an error message for each invalid argument or variable of this process. The messages omit the values, which
+ * may be passwords.
+ */
 export function wrongWords(argv: readonly string[], env: Env): readonly string[] {
   const isSuspect = argv.some((word) => word.includes(REPLACED));
   // What comes before our arguments belongs to Node.
@@ -35,7 +38,7 @@ export function wrongWords(argv: readonly string[], env: Env): readonly string[]
   ];
 }
 
-/** The texts in a file, each of which ends with a zero byte. */
+/** The NUL-terminated strings in a file. */
 function partsOf(file: string): readonly Buffer[] {
   let text: string;
   try {

@@ -1,6 +1,10 @@
-/** Tells a metadata log whose quorum was forced from a copy that the abandoned voters have continued (J13). */
+/**
+ * Detects divergence after a forced quorum (J13). When a majority of the metadata log's voters is lost, an operator can
+ * force the rest to continue, and they then skip a range of epochs. The abandoned voters may meanwhile have continued
+ * their own copy of the log, which shows in its use of a skipped epoch.
+ */
 
-/** The epochs between these two were skipped, since voters that were given up may have used them. */
+/** A range of skipped epochs, exclusive at both ends. The abandoned voters may have used them. */
 export interface LostEpochs {
   readonly after: number;
   readonly before: number;
@@ -10,7 +14,10 @@ export interface LostEpochs {
 export interface EpochHistory {
   readonly last: number;
   readonly lost: readonly LostEpochs[];
-  /** The quorum was forced, but no partition has had a new configuration since, as when this side has no data. */
+  /**
+   * Set if no partition has been reconfigured since the quorum was forced, for example because the remaining servers
+   * have no data.
+   */
   readonly isIdle?: boolean | undefined;
 }
 
@@ -31,13 +38,16 @@ export const isLostEpoch = (lost: readonly LostEpochs[], epoch: number): boolean
   lost.some(({ after, before }) => after < epoch && epoch < before);
 
 /**
- * Whether `one` has used an epoch that `forced` has skipped, now or before a forced quorum of its own. If so, `one` may
- * know of the only copy of the data.
+ * Whether the log `one` has used an epoch that the log `forced` has skipped, either as its latest epoch or just before
+ * its own quorum was forced. If so, the only copy of the data may be on the side of `one`.
  */
 export const isAheadOfForced = (one: EpochHistory, forced: EpochHistory): boolean =>
   [one.last, ...one.lost.map(({ after }) => after)].some((epoch) => isLostEpoch(forced.lost, epoch));
 
-/** Whether `other` must not lead alongside `forced`. Of two forced quorums, the later one wins. */
+/**
+ * Whether the log `forced` takes precedence, so that a server with the log `other` must not lead. If both quorums were
+ * forced, the later one wins.
+ */
 export const supersedes = (forced: EpochHistory, other: EpochHistory): boolean =>
   forced.isIdle !== true && other.last < forced.last && isAheadOfForced(other, forced);
 

@@ -1,11 +1,11 @@
 /**
- * Encodes what coordination servers and the voters of their metadata log say to each other, as frames, and decodes
- * them.
+ * Encodes and decodes the replication messages of the metadata log (journal): requests ("questions") from coordination
+ * servers to the log's voters, and the replies.
  *
  *     u8 type 34 │ u8 version 1 │ u32 length │ MessagePack: a map of the message's fields │ a commit, if it has changes
  *
- * The commit has the form of one in a store's own journal (`store/commit-record.ts`), with its checksum. A slave that
- * does not know these frames is never sent any: it would have named its voter when it registered.
+ * The commit uses the format of `store/commit-record.ts`, including its checksum. Older slaves that do not know these
+ * frames never get one, because they do not announce a voter when they register.
  */
 import { lists, mark, position } from '../message/control-codec.ts';
 import { decodeCommits, encodeCommit, GENERATION_BYTES } from '../store/commit-record.ts';
@@ -64,10 +64,10 @@ export function encodeKeeping(message: Question | Answer): readonly Buffer[] {
   return [lead, packed, ...(changes === undefined ? [] : encodeCommit(changes, 1, NO_GENERATION))];
 }
 
-/** Undefined if the frame is invalid, or of another version. */
+/** Decodes a request to a voter. Undefined if the frame is invalid, or of another version. */
 export const decodeQuestion = (frame: Buffer): Question | undefined => decode(frame, question);
 
-/** Undefined if the frame is invalid, or of another version. */
+/** Decodes a voter's reply. Undefined if the frame is invalid, or of another version. */
 export const decodeAnswer = (frame: Buffer): Answer | undefined => decode(frame, answer);
 
 function decode<T extends { readonly kind: string }>(
@@ -79,7 +79,7 @@ function decode<T extends { readonly kind: string }>(
   const unpacked = unpack(frame.subarray(LEAD_BYTES, end));
   const message = unpacked === undefined ? REFUSED : shape(unpacked.value);
   if (message === REFUSED) return undefined;
-  // Only parts of the journal have this kind.
+  // The cast is safe, since only a `Head` has the kind `journal`.
   if (message.kind !== 'journal') return message as Exclude<T, Head>;
   const [commit] = decodeCommits(frame.subarray(end), NO_GENERATION);
   if (commit?.changes.every(isOfJournal) !== true) return undefined;

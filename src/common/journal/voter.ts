@@ -1,10 +1,10 @@
 /**
- * A voter: a directory with a replica of the metadata log (journal), and a vote on who may change it.
+ * A voter: a data directory that holds a replica of the metadata log (journal), and votes in leader elections.
  *
- *     leader   change 8, made on top of 7 ──►   voter at 7: takes it, and says so when its disk has it
- *              change 9, made on top of 8 ──►   voter at 7: lacks something, and is sent the whole journal (J2)
+ *     leader   change 8, made on top of 7 ──►   voter at 7: accepts it, and acknowledges once it is on disk
+ *              change 9, made on top of 8 ──►   voter at 7: lacks change 8, so is sent the whole journal (J2)
  *
- * The journal's records have keys of their own (`coordination/journal.ts`); those of this file are never sent:
+ * Besides the journal's records (`coordination/journal.ts`), a voter stores two keys that are never replicated:
  *
  *     d: the identity of this directory
  *     k: the voter's hard state (its mark): the leader that it supports, and its position
@@ -24,13 +24,13 @@ import {
 import { seal, unseal } from '../store/sealed.ts';
 import { BEGINNING, compare, type List, type VoterState, type Position } from './votes.ts';
 
-/** A change of the journal, or all of it. */
+/** A replication message with either one change of the journal or a full snapshot. */
 export interface JournalPart {
   readonly kind: 'journal';
-  /** The sending leader's term. `leader` identifies that server's start. */
+  /** The sending leader's term. `leader` identifies the leader's process, and changes when that server restarts. */
   readonly term: number;
   readonly leader: string;
-  /** Where the journal stood before (J2). */
+  /** The position that this change follows (J2). `at` is the position of the change itself. */
   readonly after: Position;
   readonly at: Position;
   readonly lists: readonly List[];
@@ -39,15 +39,15 @@ export interface JournalPart {
   readonly changes: readonly Change[];
 }
 
-/** What a server wants to know from a voter, or wants it to do. */
+/** A request from a coordination server to a voter. */
 export type Question =
   | JournalPart
-  /** May this start of a server lead under this term? */
+  /** Asks for the voter's vote for `leader` in this term. */
   | { readonly kind: 'support'; readonly term: number; readonly leader: string }
   | { readonly kind: 'fetch'; readonly term: number }
-  /** Does the voter still support this term? (J8) */
+  /** Asks the voter to confirm that it has not seen a later term (J8). */
   | { readonly kind: 'sure'; readonly term: number; readonly number: number }
-  /** The voter has no vote any more (J7). */
+  /** Tells the voter that it has been removed from the set of voters (J7). */
   | {
       readonly kind: 'released';
       readonly term: number;
@@ -62,7 +62,7 @@ export type Answer =
       readonly isGiven: boolean;
       readonly mark: VoterState;
     }
-  /** The voter's current state. If its term is above the question's, another server leads. */
+  /** The voter's current state. If its term is above the request's, another server has become leader. */
   | { readonly kind: 'kept'; readonly mark: VoterState }
   | { readonly kind: 'is-sure'; readonly term: number; readonly number: number }
   | JournalPart;
@@ -80,7 +80,7 @@ export const VOTER_KEYS = [DIRECTORY_KEY, MARK_KEY];
 
 const NOTHING: Record = { term: 0, leader: '', at: BEGINNING, lists: [], isWhole: false };
 
-/** All keys but the two above. */
+/** The key ranges of the journal: all keys except `VOTER_KEYS`. */
 const JOURNAL_RANGES = [
   [Buffer.from([0]), DIRECTORY_KEY],
   [Buffer.from('e'), MARK_KEY],
@@ -99,7 +99,7 @@ const WITHOUT_JOURNAL: readonly Change[] = JOURNAL_RANGES.map(([from, to]) => ({
   to,
 }));
 
-/** Far more than a journal has. */
+/** Read limits that are far above the size of any journal. */
 const EVERYTHING = { records: 1 << 20, bytes: 1 << 30 };
 
 export class Voter {
@@ -108,7 +108,7 @@ export class Voter {
   #record: Record;
   /** The latest `#record` that is on disk. */
   #durable: Record;
-  /** What to do when the last commit is done. */
+  /** The callbacks that wait for the latest commit to become durable. */
   #waiting: (() => void)[] = [];
 
   /**
@@ -135,7 +135,7 @@ export class Voter {
     return this.#durable;
   }
 
-  /** `answer` is called at most once, when the answer is true of what is on disk. */
+  /** Handles a request. `answer` is called at most once, and only after the reported state is on disk. */
   hear(question: Question, answer: (answer: Answer) => void): void {
     switch (question.kind) {
       case 'support':
@@ -183,7 +183,7 @@ export class Voter {
     const { term, leader, after, at, lists, isWhole, changes } = part;
     const { isWhole: hasJournal, at: known, term: supported } = this.#record;
     const fits = isWhole || (hasJournal && compare(known, after) === 0);
-    // A released voter remembers its position, but has no journal.
+    // A removed voter remembers its position but has no journal, so it also accepts a snapshot at that same position.
     const isNews = compare(known, at) < 0 || (!hasJournal && compare(known, at) === 0);
     if (term >= supported && isNews && fits) {
       const news = { term, leader, at, lists, isWhole: true };

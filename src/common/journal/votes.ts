@@ -4,8 +4,8 @@
  *     lists  [P P a b c]              five votes, of which P has two: any three are a majority
  *     lists  [P a d] [P a b]          while the voters change: a majority of each list is needed (J6)
  *
- * A voter is a directory, known by the id of its store. So an empty directory under the same name is another voter
- * (J5).
+ * A voter is a data directory, identified by its store id. So a server that returns under the same name with an empty
+ * directory is a different voter (J5).
  */
 import type { StoreId } from '../ids.ts';
 
@@ -30,7 +30,7 @@ export interface VoterState {
   readonly at: Position;
   /** The voter lists as of that change. Empty if this voter has never held the journal. */
   readonly lists: readonly List[];
-  /** Whether the voter has the journal. A released voter only remembers the other fields (J7). */
+  /** Whether the voter holds the journal. A voter that was removed keeps only the other fields (J7). */
   readonly isWhole: boolean;
 }
 
@@ -60,8 +60,8 @@ export function newestWhere(
 }
 
 /**
- * Keeps only the states of known voters: those in our lists, or in the lists of other known voters. A stranger could
- * claim to have a newer journal. A server without a journal has to believe all voters.
+ * Keeps only the states of known voters: those in this server's voter lists, or in the lists of other known voters. An
+ * unknown voter could falsely claim a newer journal. A server without a journal has to trust all voters.
  */
 export function knownOf(
   marks: ReadonlyMap<StoreId, VoterState>,

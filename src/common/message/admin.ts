@@ -20,17 +20,17 @@
  * accept no reply above 65 MiB. `expiresAtMs` is in milliseconds since 1970; 0 means that the key never expires. While
  * a partition is lost, the scan fails: an export must not leave out keys silently.
  *
- * A backup reads snapshots of the slaves with `PIAZZA SNAPSHOT`, which is between programs of this version and may change
- * (`slave/serving/backup/snapshots.ts`). When it is complete, it tells the leader with `PIAZZA SNAPSHOT DONE`.
+ * A backup reads snapshots of the slaves with `PIAZZA SNAPSHOT`, an internal command that may change between versions
+ * (`slave/serving/backup/snapshots.ts`). A finished backup is reported to the leader with `PIAZZA SNAPSHOT DONE`.
  *
- * Only the gateway takes the commands of operators. `+OK` means that the work has been accepted and goes on in the
- * background, where the status and the events show its progress. `-ERR` gives the reason why nothing was done:
+ * Only the gateway accepts the following admin commands. `+OK` means that the work has been accepted and continues in
+ * the background; the status and the events show its progress. `-ERR` gives the reason why nothing was done:
  *
  *   PIAZZA DRAIN id         the slave hands over everything that it holds, leaves the cluster and exits
  *   PIAZZA FORGET id        removes a dead slave that will not return
  *   PIAZZA FORFEIT partition [partition …] YES-LOSE-DATA
  *                           lost partitions start again, empty
- *   PIAZZA UPGRADE FINISH   earlier versions are refused from now on, and what is new can be used
+ *   PIAZZA UPGRADE FINISH   earlier versions are refused from now on, and new features are enabled
  *
  * The decoders accept any text, and return undefined if it is not valid. They keep fields that they do not know, so
  * older clients can read the replies of newer servers.
@@ -55,7 +55,7 @@ export type ClusterState = 'healthy' | 'healing' | 'degraded' | 'unavailable';
 
 export type SlaveState = 'joining' | 'alive' | 'suspect' | 'dead' | 'draining';
 
-/** The contents of one of a slave's two tables. */
+/** The partition and key counts of either the partitions that a slave owns, or those that it follows. */
 export interface TableCount {
   readonly partitions: number;
   readonly keys: number;
@@ -87,7 +87,7 @@ export interface SlaveStatus {
   readonly own: TableCount;
   /** The counts of owned keys in databases other than 0. Omitted if there are none. */
   readonly ownElsewhere?: readonly DatabaseCount[];
-  /** The partitions of which the slave holds a replica. */
+  /** The partitions that the slave follows, as a replica that is not the owner. */
   readonly previous: TableCount;
   /** How late the slave's event loop was, in ms, when it last reported. */
   readonly lag?: number;
@@ -121,7 +121,7 @@ export interface LostPartition {
 export interface Healing {
   /** The number of partitions that are being copied or are changing owner at this moment. */
   readonly partitions: number;
-  /** The keys and values copied to new members since this healing began, in bytes, as last reported by the slaves. */
+  /** The bytes of keys and values copied to new replicas since this recovery began, as last reported by the slaves. */
   readonly copiedBytes?: number;
   /** The rate over the last few seconds. */
   readonly bytesPerSecond?: number;
@@ -130,11 +130,11 @@ export interface Healing {
 export interface Coordination {
   readonly pid: number;
   readonly uptimeMs: number;
-  /** Left out by servers of earlier versions. */
+  /** The server's version of Piazza. Omitted by earlier versions. */
   readonly version?: string;
 }
 
-/** Which directories keep the coordination server's journal. */
+/** The state of the voters: the replicas of the coordination servers' metadata log (journal). */
 export interface Keeping {
   /** The coordination server that leads, if there are several. */
   readonly leader?: string | undefined;
@@ -143,12 +143,12 @@ export interface Keeping {
   /** The number of unreachable voters. */
   readonly away: number;
   /**
-   * The voters that the quorum depends on: if one's directory (with several machines: its machine) is lost now, the
-   * cluster cannot be changed until other voters are back.
+   * The voters without which there would be no quorum. If such a voter's directory is lost now (or its host, in a
+   * cluster of several hosts), the cluster cannot be reconfigured until other voters return.
    */
   readonly critical: readonly string[];
   readonly hasMachines?: boolean | undefined;
-  /** Why changes of the cluster have to wait. */
+  /** Why the cluster cannot be reconfigured at present. Omitted if it can. */
   readonly trouble?: string;
   /**
    * When this server last had contact with a leader, in milliseconds since 1970. Set only with `trouble`, and only if
@@ -164,9 +164,9 @@ export interface ServerStatus {
   /** The host:port for slaves and other coordination servers. */
   readonly address: string;
   readonly state: ServerState;
-  /** Omitted while the server is down. */
+  /** The server's version of Piazza. Omitted while the server is down. */
   readonly version?: string | undefined;
-  /** The id of the slave in the same process, in a `piazza-server`. That slave has the `usage` of both. */
+  /** In a `piazza-server`, the id of the slave in the same process. That slave's `usage` covers the whole process. */
   readonly slave?: string | undefined;
   /** Omitted if the server has no zone, or is of an earlier version that reports none. */
   readonly zone?: string | undefined;
@@ -175,14 +175,14 @@ export interface ServerStatus {
 
 /** The programs on one machine, which fail together. */
 export interface MachineStatus {
-  /** The host:port for clients of a `piazza-server`; the host of separate programs. */
+  /** For a `piazza-server`, its client host:port. If slaves and coordination servers run separately, just the host. */
   readonly address: string;
   readonly servers: readonly ServerStatus[];
   /** The ids of the slaves. */
   readonly slaves: readonly string[];
 }
 
-/** Whether the cluster would go on, with every key, if any one machine, or any one zone, were lost now. */
+/** Whether the cluster would stay available, without data loss, if any one machine (or zone) failed now. */
 export interface Safety {
   readonly isSafe: boolean;
   /** Why the cluster is not safe. */
@@ -191,11 +191,11 @@ export interface Safety {
   readonly parts?: readonly PhrasePart[];
 }
 
-/** How the users in force relate to the coordination servers' configurations. */
+/** How the active ACL users compare with those that the coordination servers' options and config files declare. */
 export interface UsersStatus {
-  /** The servers whose configurations say the same about users, in groups. */
+  /** The servers, grouped so that all servers in a group declare the same users. */
   readonly groups: readonly (readonly string[])[];
-  /** Whether a runtime change is in force that the configurations would undo. */
+  /** Whether the users were changed at runtime, so that they differ from the declared users. */
   readonly isOverridden: boolean;
 }
 
@@ -209,9 +209,9 @@ export interface Status {
   readonly state: ClusterState;
   readonly slaves: readonly SlaveStatus[];
   readonly healing: Healing;
-  /** Left out by servers of earlier versions. */
+  /** How many partitions are unavailable or read-only now. Omitted by earlier versions. */
   readonly waiting?: Waiting;
-  /** Left out if no failover waits for missing members. */
+  /** The failovers that are waiting for missing replicas. Omitted if there are none. */
   readonly holds?: readonly Hold[];
   /** How many open partitions have too few replicas to acknowledge a write. Left out if none has. */
   readonly withoutWrites?: number;
@@ -219,10 +219,13 @@ export interface Status {
   readonly lost?: readonly LostPartition[];
   /** Partitions whose replicas hold different data, without a majority. Left out if there are none. */
   readonly diverged?: readonly DivergedPartition[];
-  /** In a ring, the two slaves of each link that loses packets, while neither is sick. Left out if there are none. */
+  /**
+   * With several partitions: the pairs of slaves whose link loses packets, although neither slave is marked `sick`.
+   * Omitted if there are none.
+   */
   readonly lossyLinks?: readonly (readonly string[])[];
   readonly coordination?: Coordination;
-  /** Left out by servers of earlier versions. */
+  /** The state of the metadata log's voters. Omitted by earlier versions. */
   readonly journal?: Keeping;
   /** The cluster's feature version (`common/feature-version.ts`). Left out by servers of earlier versions. */
   readonly level?: number;
@@ -233,7 +236,7 @@ export interface Status {
   /** Servers of earlier versions omit `machines` and `safety`. */
   readonly machines?: readonly MachineStatus[];
   readonly safety?: Safety;
-  /** Left out unless a server or a slave has a zone. */
+  /** Like `safety`, for the loss of a zone. Omitted unless a server or a slave has a zone. */
   readonly zoneSafety?: Safety;
   /**
    * The number of keys in all databases, not counting replicas. Omitted until the owner of every partition has
@@ -242,15 +245,17 @@ export interface Status {
   readonly keys?: number | undefined;
   /** When the last complete backup finished, in milliseconds since 1970 by the leader's clock; 0: never. Left out by earlier versions. */
   readonly lastBackupAt?: number;
-  /** Left out unless `piazza-archive` has reported. */
+  /** The state of continuous archiving. Omitted unless `piazza-archive` has reported. */
   readonly archive?: ArchiveStatus;
-  /** Left out if there is no bound, and by earlier versions. */
+  /** The memory limit and eviction policy. Omitted if there is no limit, and by earlier versions. */
   readonly maxmemory?: Maxmemory;
-  /** Only while clients get LOADING: a new cluster chooses among the files of a Redis, or loads them. */
+  /**
+   * Set while a new cluster is choosing which host's Redis data files to load, or loading them. Clients get LOADING.
+   */
   readonly dump?: 'choosing' | 'loading';
-  /** Only while a move is under way. Clients may not write then. */
+  /** The live migration from or to a Redis, if one is in progress. Clients may not write during it. */
   readonly move?: Move;
-  /** Left out while the users are those that all configurations declare. */
+  /** Omitted while the active users match what every server's options and config files declare. */
   readonly users?: UsersStatus;
 }
 
@@ -262,7 +267,7 @@ export interface Where {
   readonly partition: number;
   /** The epoch of the partition's configuration. */
   readonly epoch: number;
-  /** Left out while no slave may answer for the partition. */
+  /** The id of the owning slave. Omitted while the partition has no serving owner. */
   readonly owner?: string;
   /** The other members, in ring order. */
   readonly copies: readonly string[];
@@ -330,20 +335,22 @@ export interface ClusterEvent {
   readonly text: string;
   /** The fields from which `text` is rendered. Left out for a plain text, and by earlier versions. */
   readonly parts?: readonly PhrasePart[];
-  /** What a finding quotes of a long text: the gist of a refusal, or the command and client of a CROSSSLOT. */
+  /**
+   * A short form of `text` for diagnostics: why a slave was refused, or the command and client of a CROSSSLOT error.
+   */
   readonly brief?: string;
   /** Left out if the event does not concern a particular slave. */
   readonly slave?: string;
-  /** For a refusal: the slave's HOST:PORT for clients, since it may not be listed. Left out by earlier versions. */
+  /** The client HOST:PORT of a refused slave, which the status may not list. Omitted by earlier versions. */
   readonly address?: string;
   /** The reason, for a slave that was declared dead. */
   readonly why?: string;
-  /** An `EventCause`, for a death or a refusal that has one of these. Left out by earlier versions. */
+  /** The `EventCause` of a slave's death or refusal, if any applies. Omitted by earlier versions. */
   readonly cause?: string;
   /** When an event with a duration began and ended, in milliseconds since 1970. */
   readonly since?: number;
   readonly until?: number;
-  /** For an event about partitions, their number per slave. */
+  /** For an event about partitions, the number of affected partitions per slave. */
   readonly shares?: Shares;
   /** The previous owner, if a single partition has changed owner. Left out by earlier versions. */
   readonly previousOwner?: string;
@@ -540,7 +547,7 @@ export const decodeKeyRanges = decoderOf(all(keyRange));
 export const decodeRing = decoderOf(ring);
 export const decodeEvents = decoderOf(all(event));
 
-/** The words of the commands, as they are sent. */
+/** The keywords of the admin commands. */
 export const admin = {
   word: 'PIAZZA',
   status: 'STATUS',

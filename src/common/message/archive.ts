@@ -33,9 +33,12 @@ export interface Question {
   readonly cluster: string;
   /** Asks for the committed entries after these positions, up to about `bytes` in total. */
   readonly log?: { readonly after: readonly LogPosition[]; readonly bytes: number } | undefined;
-  /** Asks the owner for records as of position `from` or later. `after` is the previous part's `next`. */
+  /**
+   * Asks the owner for a part of a base backup, read at log position `from` or later. `after` is the cursor (`next`)
+   * from the previous part.
+   */
   readonly part?: { readonly from: LogPosition; readonly after?: string | undefined } | undefined;
-  /** Says up to where the archiver has stored the logs. */
+  /** Tells the slave how far each log has been archived. The slave should retain the entries after these positions. */
   readonly keep?: readonly LogPosition[] | undefined;
 }
 
@@ -50,7 +53,7 @@ export interface LogHead {
   /** `epoch` and `seq` are the position of the last committed entry. */
   readonly epoch: number;
   readonly seq: number;
-  /** The epoch of the partition's last forfeit or forced quorum, or 0. */
+  /** The epoch in which an operator last reset the partition (a forfeit) or forced a quorum; 0 if neither happened. */
   readonly since: number;
   /** How far the partition's clock is ahead of the wall clock. */
   readonly aheadMs: number;
@@ -75,7 +78,7 @@ export interface LogAnswer {
  * A part of a partition's records. The records are sent as one log entry, with the position at which they were read.
  */
 export interface PartAnswer {
-  /** Left out after the last part. */
+  /** The cursor for the next part. Omitted in the last part. */
   readonly next?: string | undefined;
   /** How long the archiver should wait before it asks for another part. */
   readonly restMs: number;
@@ -89,28 +92,31 @@ export interface Answer {
   readonly part?: PartAnswer | undefined;
 }
 
-/** Times that cannot be restored. All times are in milliseconds since 1970. */
+/** A time range to which the cluster cannot be restored. All times are in milliseconds since 1970. */
 export interface ArchiveGap {
   readonly from: number;
-  /** Left out until a new base backup is complete. */
+  /** The end of the gap. Omitted until a new base backup is complete. */
   readonly to?: number | undefined;
 }
 
 export interface ArchiveReport {
   /** The id of the archived cluster, since another cluster may have taken over its address. */
   readonly cluster?: string | undefined;
-  /** The latest time that can be restored; 0 until the first base backup is complete. 0 with an open gap: all is lost. */
+  /**
+   * The latest time that can be restored, or 0 until the first base backup is complete. 0 together with an open gap
+   * means that the whole archive is lost.
+   */
   readonly upTo: number;
   /** The latest gap. */
   readonly gap?: ArchiveGap | undefined;
-  /** All that is wrong with the bucket, in one line. */
+  /** A one-line description of the current problems with the storage bucket. */
   readonly trouble?: string | undefined;
 }
 
 export const TROUBLE_LENGTH_MAX = 500;
 
 export interface ArchiveStatus extends Omit<ArchiveReport, 'cluster'> {
-  /** When an archiver has last reported. After a change of leader, both times may be a minute too old at first. */
+  /** When an archiver last reported. Just after a leader change, this time and `upTo` may be up to a minute stale. */
   readonly reportedAt: number;
 }
 

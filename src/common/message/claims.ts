@@ -1,9 +1,10 @@
 /**
- * What a server signs to prove that a store is its own (protocol I8): a slave when it registers, and when it greets another
- * slave, and a coordination server when it connects to another one.
+ * The statements ("claims") that a server signs to prove that it owns its store, that is, its data directory (protocol
+ * I8). A slave signs one when it registers and when it connects to another slave. A coordination server signs one when
+ * it connects to another coordination server.
  *
- * A claim names everything that the proof may be used for. So whoever hears it cannot use it elsewhere: not to another
- * slave, not for another start, and not with another address.
+ * A claim includes the whole context in which its signature is valid. So a recipient cannot replay the signature to a
+ * different slave, for a different run of the server, or with a different address.
  */
 import type { Hello } from '../wire/hello.ts';
 import type { Member } from '../view.ts';
@@ -23,7 +24,7 @@ export const helloClaim = (hello: Omit<Hello, 'proof'>, to: Member): Claim => {
   return ['hello', clusterId, slave, store, nonce, isUrgent, to.slave, to.store];
 };
 
-/** The claim for the voter in a slave's directory, valid for this start of the slave. */
+/** The claim for a slave's replica of the metadata log (its voter). It is valid until the slave restarts. */
 export const voterClaim = (voter: string, { slave, store, boot }: Registration): Claim => [
   'keeper',
   voter,
@@ -32,7 +33,7 @@ export const voterClaim = (voter: string, { slave, store, boot }: Registration):
   boot.nonce,
 ];
 
-/** The claim for a coordination server's directory, valid for this start of the server. */
+/** The claim for a coordination server's data directory. It is valid until the server restarts. */
 export const serverHelloClaim = ({ start, port, peerPort, httpPort, keeper: voter }: ServerHello): Claim => [
   'attend',
   voter.store,

@@ -1,5 +1,6 @@
 /**
- * How the dashboard runs commands: in any database, at any server, and with replies that are cut to what a page can show.
+ * The HTTP API through which the dashboard runs commands, in any database and at any server. Replies are truncated to
+ * what a page can show.
  *
  *     POST /console   ConsoleRequest ──► Answer[], one for each command
  *     POST /servers   ──► ConsoleServer[]
@@ -10,9 +11,9 @@
 export type Command = readonly string[];
 
 export interface ConsoleRequest {
-  /** A string is a line as it is typed into redis-cli. */
+  /** The commands, each as a list of arguments or as one line in redis-cli's syntax. */
   readonly commands: readonly (Command | string)[];
-  /** Default: 0. */
+  /** The database in which the commands run. Defaults to 0. */
   readonly database?: number | undefined;
   /** The `address` of a server in `/servers`. Default: the gateway of the server that gets the request. */
   readonly server?: string | undefined;
@@ -22,12 +23,12 @@ export interface ConsoleRequest {
   readonly whole?: readonly string[] | undefined;
 }
 
-/** A text field with more than this is slow. */
+/** The longest string that is returned in full. A browser's text field gets slow with more. */
 export const WHOLE_BYTES_MAX = 256 * 1024;
 
 export const COMMANDS_MAX = 1_000;
 
-/** The beginning of a string. */
+/** A string that was truncated. */
 export interface Cut {
   readonly start: string;
   /** The length and the digest of the whole string. */
@@ -44,7 +45,7 @@ export type Answer =
   | string
   | Cut
   | number
-  /** Beyond 2^53. */
+  /** An integer beyond 2^53, as decimal text. */
   | { readonly integer: string }
   | { readonly status: string }
   | { readonly error: string }
@@ -55,7 +56,7 @@ export type Answer =
 /** A server that clients connect to. */
 export interface ConsoleServer {
   readonly address: string;
-  /** Left out for the gateway of a coordination server. */
+  /** The slave's id. Omitted if the server is the gateway of a coordination server. */
   readonly slave?: string;
 }
 

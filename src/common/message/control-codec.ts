@@ -3,10 +3,10 @@
  *
  *     u8 type (32: to a server, 33: from a server) │ u8 version 1 │ MessagePack: a map of the message's fields
  *
- * There are few such messages, and they change often. So they contain the names of their fields, and every field is
- * checked against a schema for each kind of message. Fields and kinds that only later programs know are ignored, so the
- * version stays the same. A frame with another version is a protocol error, and so is a frame sent in the wrong
- * direction. This file does not know whether the sender may send a message, or how it is answered.
+ * Control messages are infrequent, and their fields change often between releases. So they carry their field names, and
+ * each kind is validated against a schema. Unknown fields and kinds from later releases are ignored, so the version
+ * byte need not change. A frame with another version is a protocol error, and so is a frame sent in the wrong
+ * direction. Authorizing and answering messages is left to the callers.
  */
 import { dumpLoad } from '../dump-load.ts';
 import { maxmemory } from '../maxmemory.ts';
@@ -64,7 +64,7 @@ import type { DeclaredUsers, FromServer, InfoPart, ServerPlace, ToServer } from 
 import { FROM_SERVER, TO_SERVER, TYPES } from './control-types.ts';
 import { type LinkDelay, SICKNESSES } from './health.ts';
 
-/** The longest text in a message. Reasons, hosts and ids of a kernel's boot are all shorter. */
+/** The maximum length of a text field. Reasons, host names and kernel boot ids are all shorter. */
 export const CONTROL_TEXT_MAX = 1_024;
 
 /** The longest reply to an operator. The status of a thousand slaves is smaller. */
@@ -80,8 +80,8 @@ const VERSION = 1;
 const LEAD_BYTES = 2;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
-// The ranges are those of the constructors in `ids.ts`. These are not called here, because they build an error message
-// for each value.
+// These ranges match the constructors in `ids.ts`. The constructors are not called here, because they prepare an error
+// message for each value.
 const epoch = named(integer(0, U48_MAX), (value) => value as Epoch);
 const partition = named(integer(0, SLOTS - 1), (value) => value as Partition);
 const seq = integer(0, U48_MAX);
@@ -98,7 +98,7 @@ const store = named(
 );
 const zone = optional(such(phrase, isName));
 
-/** The most votes in a list, and the most lists (two while the voters change). */
+/** The maximum number of votes in a voter list, and of voter lists (there are two during a membership change). */
 const VOTES_MAX = 16;
 const LISTS_MAX = 2;
 
@@ -201,7 +201,7 @@ const digests = list(record<TableDigest>({ epoch, seq, count, digest: count }), 
 const damage = { partitions: perPartition(partition), why: phrase };
 
 const lines = list(text(USERS_BYTES_MAX), USERS_BYTES_MAX);
-/** Texts of clients, with a character for each byte. */
+/** Command arguments from clients, as latin1 strings (one character per byte). */
 const words = list(text(WORD_MAX), USERS_BYTES_MAX);
 const serverPorts = {
   port,
@@ -400,14 +400,14 @@ const withShortReason = <T extends { readonly why: string }>(message: T): T => (
   why: message.why.slice(0, CONTROL_TEXT_MAX),
 });
 
-/** Undefined if the frame is invalid, or of another version. */
+/** Decodes a message from a slave. Undefined if the frame is invalid, or of another version. */
 export const decodeFromSlave = (frame: Buffer): FromSlave | undefined => decode(frame, TO_SERVER, fromSlave);
 
 /** Undefined if the frame is invalid, or not from another coordination server. */
 export const decodeFromServer = (frame: Buffer): FromServer | undefined =>
   decode(frame, TO_SERVER, fromServer);
 
-/** Undefined if the frame is invalid, or of another version. */
+/** Decodes a message to a slave. Undefined if the frame is invalid, or of another version. */
 export const decodeToSlave = (frame: Buffer): ToSlave | undefined => decode(frame, FROM_SERVER, toSlave);
 
 /** Undefined if the frame is invalid, or of a kind that is meant for slaves. */

@@ -1,11 +1,15 @@
 /**
  * The messages between slaves and the coordination server, over the control link.
  *
- * Messages are values, encoded with MessagePack. Any of them may arrive twice, late, or from a link that has ended. So
- * everything that matters carries an epoch, and both sides answer a repetition in the same way as before.
+ * Messages are plain values, encoded with MessagePack. Any message may arrive twice, late, or from a link that has
+ * closed. So messages about configurations carry an epoch, and both sides answer a duplicate as they did the
+ * original.
  *
- * A slave that is to leave says so whenever it registers (`isLeaving`), until it hears `drained` or `drain-refused`. If it
- * has left the cluster already, it is sent `drained` at once.
+ * A partition's "configuration" is its list of replicas, owner first. A "fence" makes a replica durably reject all
+ * older epochs. A "grow" adds a replica. The "journal" is the coordination servers' metadata log.
+ *
+ * A slave that is being drained sets `isLeaving` in each registration, until it receives `drained` or `drain-refused`.
+ * If it has already left the cluster, it gets `drained` at once.
  */
 import type { DumpLoad } from '../dump-load.ts';
 import type { Epoch, Partition, SlaveId, StoreId } from '../ids.ts';
@@ -31,7 +35,7 @@ export interface LogEnd {
   readonly seq: number;
 }
 
-/** What a server runs. */
+/** The versions of the software that a server runs. */
 export interface Program {
   /** The version of Piazza, for people. */
   readonly version: string;
@@ -43,7 +47,7 @@ export interface Program {
   readonly format?: number | undefined;
 }
 
-/** A slave's tables are damaged, and its WAL can still be followed (K2). */
+/** Reports that a slave's tables are corrupt, while its write-ahead log is still readable (K2). */
 export interface DamageReport {
   /**
    * The partitions whose tables are known to be damaged. Even if the list is empty, the slave stores no more
@@ -62,11 +66,11 @@ export interface Registration {
   readonly store: string;
   readonly boot: Boot;
   /**
-   * Identifies the start of the kernel. After a crash of the machine, a slave with `--durability os` may have lost
+   * The kernel's boot id, which reveals a reboot. After a host crash, a slave with `--durability os` may have lost
    * acknowledged writes (I4).
    */
   readonly kernelBoot: string;
-  /** Whether the store was last open under the same start of the kernel. */
+  /** Whether the host has not rebooted since the store was last open. */
   readonly isSameKernelBoot: boolean;
   readonly durability: 'fsync' | 'os' | 'memory';
   readonly host: string;
@@ -80,13 +84,13 @@ export interface Registration {
   /** The slave is to leave the cluster and has not handed over everything yet. */
   readonly isLeaving: boolean;
   /**
-   * The last leader found this slave to be losing packets. If it ran on the same machine, its verdict may not have
-   * reached the other servers (U6).
+   * Set if the previous leader found that this slave loses packets. The slave repeats this finding because a leader on
+   * the same faulty host may have failed to pass it to the other servers (U6).
    */
   readonly isLosingPackets?: boolean | undefined;
-  /** The slave's machine is new, and has the files of a Redis, or waits for those of another (S3). */
+  /** Set on a new host that has Redis data files to load, or is waiting for another host to load its files (S3). */
   readonly expectsDump?: boolean | undefined;
-  /** How long ago this start was first registered, with any leader. */
+  /** How long ago this run of the slave first registered, with any leader. */
   readonly registeredForMs?: number | undefined;
   /** The store was opened with `--salvage`, and may lack acknowledged writes (K8). */
   readonly isSalvaged?: boolean | undefined;
@@ -94,19 +98,19 @@ export interface Registration {
   readonly zone?: string | undefined;
   /** The highest epoch recorded in this store (N4). */
   readonly epoch: Epoch;
-  /** The configurations that the slave has adopted. They may reveal a grow that the journal has not heard of. */
+  /** The configurations that the slave has adopted. They may reveal a grow that the journal has not recorded yet. */
   readonly adopted: readonly HeldPartition[];
-  /** The configurations that the slave has left, as by stepping down, and whose data it still has (N6). */
+  /** The partitions that the slave has left, for example by stepping down, but whose data it still has (N6). */
   readonly former?: readonly HeldPartition[] | undefined;
   /** Undefined if the slave knows of no damage. */
   readonly damaged?: DamageReport | undefined;
-  /** The slave's voter: a directory that holds a copy of the journal, or could. Undefined if it has none. */
+  /** The slave's voter (see `VoterClaim`). Undefined if it has none. */
   readonly keeper?: VoterClaim | undefined;
   /** Proves that the slave owns the store (I8), in base64. It is added when the message is sent. */
   readonly proof?: string | undefined;
 }
 
-/** A directory that keeps the journal, or could (`common/journal/voter.ts`). */
+/** Describes a voter: a store that holds a replica of the journal, or is able to (`common/journal/voter.ts`). */
 export interface VoterClaim {
   readonly store: StoreId;
   readonly mark: VoterState;
@@ -127,19 +131,19 @@ export interface HeldPartition extends AdoptedConfiguration {
   readonly committed?: number | undefined;
   /** In a registration: the last entry that the slave knows to be committed. Left out by earlier versions. */
   readonly last?: StampedEntry | undefined;
-  /** After an election: how the owner began its epoch. Left out by earlier versions. */
+  /** After an election: where in the log the new owner's epoch begins. Omitted by earlier versions. */
   readonly opening?: Opening | undefined;
 }
 
 export interface StampedEntry extends LogEnd {
-  /** No entry up to this one has a later stamp. */
+  /** An upper bound for the timestamps of all entries up to this one. */
   readonly stamp: number;
 }
 
 export interface Opening {
   /** Where the log ended before the first entry of the epoch. */
   readonly before: LogEnd;
-  /** The stamp of that first entry. */
+  /** The timestamp of the epoch's first entry. */
   readonly stamp: number;
 }
 
@@ -151,14 +155,16 @@ export interface FenceAnswer {
   readonly adopted: Configuration;
   /** The slaves to which this slave has granted a lease under any epoch, and how long each lease still runs (F1). */
   readonly promised: readonly { readonly slave: SlaveId; readonly ms: number }[];
-  /** The slave has forgotten which leases it gave before it started. Any slave may hold one, for this long. */
+  /** How much longer any slave might hold a lease that this slave granted before its restart, and so has forgotten. */
   readonly promisedAllMs: number;
-  /** The slave has been in sync with an owner since it started, so its log lacks nothing that a reboot took (F10). */
+  /**
+   * Set if the slave has caught up with an owner since it started, and so regained any entries lost in a reboot (F10).
+   */
   readonly hasCaughtUp?: boolean | undefined;
 }
 
 export interface Newcomer extends Member {
-  /** The nonce of the newcomer's start. A slave that restarts may have lost what was copied to it. */
+  /** The nonce of the new member's current run. A slave that restarts may have lost what was copied to it. */
   readonly start: string;
 }
 
@@ -170,11 +176,11 @@ export interface MembersRequest {
   readonly partition: Partition;
   /** The configuration for which the request was planned. Under any other configuration it is ignored (R15). */
   readonly epoch: Epoch;
-  /** This slave becomes a member. */
+  /** The slave to add as a member. */
   readonly comes?: Newcomer | undefined;
-  /** This member is removed. With `comes`, that happens only when the newcomer has all the data. */
+  /** The member to remove. If `comes` is set too, the removal waits until the new member has all the data. */
   readonly goes?: Member | undefined;
-  /** This member becomes the owner. */
+  /** The member that is to become the owner. */
   readonly leads?: SlaveId | undefined;
 }
 
@@ -200,13 +206,13 @@ export interface SlaveReport {
   readonly commands: number;
   /** The bytes of keys and values that the slave has sent to learners since it started, repetitions included. */
   readonly copiedBytes: number;
-  /** Totals since the slave started. */
+  /** The durations of the slave's writes since it started. */
   readonly writeTimes: WriteTimes;
   /** The UNCERTAIN errors since the slave started. Omitted by earlier versions. */
   readonly uncertain?: readonly UncertainCount[] | undefined;
 }
 
-/** What a table held when the entries up to a position were applied. All replicas must agree on it (K7). */
+/** The key count and checksum of a partition's data at a log position. All replicas must agree on them (K7). */
 export interface TableDigest extends LogEnd {
   readonly count: number;
   readonly digest: number;
@@ -243,18 +249,18 @@ export type FromSlave =
    * the answer (P7).
    */
   | { readonly kind: 'confirm'; readonly askedAt: Instant; readonly partitions: readonly Partition[] }
-  /** No log can bring this member in sync. It must be left out, and everything copied to it again. */
+  /** The named member cannot catch up from the log. It must be removed, and then rebuilt by a full sync. */
   | { readonly kind: 'unfit'; readonly partition: Partition; readonly epoch: Epoch; readonly slave: SlaveId }
   | SlaveReport
   | HealthReport
   | ({ readonly kind: 'usage' } & UsageReport)
-  /** Whether the slave votes against all writes from now on, as an operator has ordered. */
+  /** The answer to `veto`: whether the slave now votes against all writes. */
   | { readonly kind: 'vetoing'; readonly isOn: boolean }
   /** A client has tried to log in with a wrong password. Sent once a second at most. */
   | { readonly kind: 'login-refused'; readonly who: string }
   /** A client wants to change the libraries of functions. `change` is JSON. The previous release does not answer. */
   | { readonly kind: 'functions'; readonly number: number; readonly by: string; readonly change: string }
-  /** A client wants to change `maxmemory`. The answer is `functions-done`, too. */
+  /** A client wants to change `maxmemory`. Like `functions`, this is answered with `functions-done`. */
   | { readonly kind: 'maxmemory'; readonly number: number; readonly by: string; readonly change: string }
   | ({ readonly kind: 'cross-slot' } & CrossSlot)
   /** The slave has applied this version of the users and functions. */
@@ -263,14 +269,14 @@ export type FromSlave =
   | { readonly kind: 'format-stored' }
   /** The slave is going to stop, and asks to hand over its partitions first. */
   | { readonly kind: 'hand-over' }
-  /** The slave is going to stop for a while, and asks that its partitions go on without it (F8). It keeps its data. */
+  /** The slave is about to stop temporarily, and asks to be removed from its partitions (F8). It keeps its data. */
   | { readonly kind: 'step-down' }
   /** The slave stops now. */
   | { readonly kind: 'leaving' }
   | { readonly kind: 'digests'; readonly items: readonly PartitionDigests[] }
   /** Replaces the slave's earlier damage report. */
   | ({ readonly kind: 'damaged' } & DamageReport)
-  /** The slave has committed entries that its owner lacks, and ends (N6). */
+  /** The slave has committed entries that the partition's owner lacks, and is exiting (N6). */
   | { readonly kind: 'other-history' }
   /** The slave's disk has failed, so the data in this store must not be trusted again (I3). */
   | { readonly kind: 'failed'; readonly why: string };
@@ -281,7 +287,7 @@ export interface Welcome {
   readonly view: WireView;
   /** Whether the coordination server decides what becomes of damaged slaves. Earlier versions do not. */
   readonly tendsDamage?: boolean | undefined;
-  /** The key that signs the heartbeats of this start of the slave, in hex. It is added when the message is sent. */
+  /** The key, in hex, that signs the slave's heartbeats until it restarts. It is added when the message is sent. */
   readonly heartbeatKey?: string | undefined;
 }
 
@@ -293,7 +299,7 @@ export type ToSlave =
    */
   | {
       readonly kind: 'refused';
-      /** Tells a coordination server to resign, because a forced quorum has given it up (J13). */
+      /** Tells a coordination server to resign as leader, because a quorum was forced without it (J13). */
       readonly mustResign?: boolean | undefined;
       readonly why: string;
       readonly isFinal: boolean;
@@ -304,8 +310,8 @@ export type ToSlave =
       readonly hasOtherHistory?: boolean | undefined;
     }
   /**
-   * The time of the other slaves, which contradicts this slave's clock. Without `wallMs`, the slave uses its own clock
-   * (U7).
+   * Tells a slave whose clock disagrees with the other slaves to use their time, `wallMs`. Without `wallMs`, the slave
+   * returns to its own clock (U7).
    */
   | { readonly kind: 'clock'; readonly wallMs?: number | undefined }
   /** The feature version is about to rise, so the slave is to mark its directory with this format. */
@@ -313,8 +319,8 @@ export type ToSlave =
   | ({ readonly kind: 'view' } & ViewChange)
   | { readonly kind: 'fence'; readonly epoch: Epoch; readonly partitions: readonly Partition[] }
   /**
-   * To owners, before a leadership transfer: finish the writes that are in progress, hold new ones back, and then take the fence
-   * (F7).
+   * Tells an owner to quiesce before a leadership transfer: finish the writes in progress, hold back new ones, and then
+   * apply the fence (F7).
    */
   | { readonly kind: 'calm'; readonly epoch: Epoch; readonly partitions: readonly Partition[] }
   | {
@@ -330,11 +336,11 @@ export type ToSlave =
   | { readonly kind: 'wish'; readonly partitions: readonly MembersRequest[] }
   /** The answer to `confirm`: the partitions that the slave still owns, among those it asked about. */
   | { readonly kind: 'confirmed'; readonly askedAt: Instant; readonly partitions: readonly Partition[] }
-  /** An operator wants the slave to vote against all writes, or no longer to (two-phase). */
+  /** An admin command for two-phase commit: makes the slave start or stop voting against all writes. */
   | { readonly kind: 'veto'; readonly isOn: boolean }
   /**
-   * All users, as lines of a users file, and the texts of all libraries of functions, if there are any. It comes before
-   * `registered`, and whenever one of them changes.
+   * The cluster-wide settings, including all ACL users (as ACL file lines) and the source of all function libraries.
+   * Sent before `registered`, and after each change.
    */
   | {
       readonly kind: 'users';
@@ -347,7 +353,7 @@ export type ToSlave =
     }
   /** An operator wants the slave to leave the cluster. Until it has left, it says so whenever it registers. */
   | { readonly kind: 'drain' }
-  /** The slave stays in the cluster. If it has to stop, it keeps what it holds. */
+  /** The drain is refused, so the slave stays in the cluster. If the slave has to stop anyway, it keeps its data. */
   | { readonly kind: 'drain-refused'; readonly why: string }
   /** The slave holds nothing any more and has left the cluster, so it may stop. */
   | { readonly kind: 'drained' }
@@ -355,18 +361,20 @@ export type ToSlave =
   | { readonly kind: 'stepped-down' }
   /** The listed slaves are alive, but will answer late (B2). The message is repeated as long as they are busy. */
   | { readonly kind: 'busy'; readonly slaves: readonly SlaveId[] }
-  /** This slave has died of the command with this fingerprint. Nobody else is to run it (B4). */
+  /**
+   * The named slave crashed while running the command with this fingerprint. No other slave may run the command (B4).
+   */
   | { readonly kind: 'quarantine'; readonly slave: SlaveId; readonly command: number }
   /** The answer to `functions`. Without a refusal, the change is in force at every server. */
   | { readonly kind: 'functions-done'; readonly number: number; readonly refusal?: string | undefined }
-  /** A majority of the members has other data at a position than this slave, so its table is damaged (K7). */
+  /** The slave's digest differs from the majority's at the same log position, so its data is corrupt (K7). */
   | { readonly kind: 'diverged'; readonly partition: Partition }
   /**
-   * No less damaged member can take over these partitions from this slave, so its clients need not wait for a failover
-   * (K3).
+   * Tells a damaged slave that no healthier replica can take over these partitions, so clients need not wait for a
+   * failover (K3).
    */
   | { readonly kind: 'irreplaceable'; readonly partitions: readonly Partition[] }
-  /** Others have all that this damaged slave holds. It sets its data aside, and joins again as an empty store (K4). */
+  /** Tells a damaged slave to set its data aside and rejoin empty, since other slaves have all of that data (K4). */
   | { readonly kind: 'rebuild' }
   /** The slave has been declared dead and others have taken its place. It must register again. */
   | { readonly kind: 'buried' };

@@ -1,4 +1,7 @@
-/** A gateway has refused a command because its keys are in different partitions. The leader makes an event of that. */
+/**
+ * A gateway's report that it has refused a command whose keys are in different partitions. The leader records the
+ * report as a cluster event.
+ */
 export interface CrossSlot {
   /** The command's name. */
   readonly command: string;

@@ -1,4 +1,4 @@
-/** How many databases there are, and how many keys a slave owns in one database other than 0. */
+/** Message schemas for the number of databases, and for a slave's key counts in databases other than 0. */
 import { DATABASES_MAX, EARLIER_DATABASES_MAX } from '../ids.ts';
 import { integer, list, optional, record } from '../wire/shape.ts';
 

@@ -11,7 +11,7 @@ export interface HealthReport {
   readonly kind: 'health';
   /** When the report was made, by the slave's monotonic clock. */
   readonly atMs: number;
-  /** `wallMs` is the slave's own steady wall time (W4); `systemWallMs` is what its system clock shows. */
+  /** `wallMs` is the slave's wall time, ignoring brief forward jumps (W4). `systemWallMs` is its raw system clock. */
   readonly wallMs: number;
   readonly systemWallMs: number;
   /** The time that the slave uses instead, if the coordination server has overruled its clock. */
@@ -28,7 +28,7 @@ export interface HealthReport {
   readonly isUnanswered?: boolean | undefined;
 }
 
-/** From the mildest to the worst. Programs read these words in the status, so they must not change. */
+/** The problems that a running slave can have, mildest first. They appear in the status, so must not be renamed. */
 export const SICKNESSES = [
   'udp',
   'clock',
@@ -41,11 +41,11 @@ export const SICKNESSES = [
 
 export type Sickness = (typeof SICKNESSES)[number];
 
-/** 0 for a sound slave. Of two slaves, the one with the lower number is the better owner, and the better leader. */
+/** Ranks a sickness; 0 means healthy. A lower rank is preferred when choosing a partition owner or a leader. */
 export const severityOf = (sickness: Sickness | undefined): number =>
   sickness === undefined ? 0 : 1 + SICKNESSES.indexOf(sickness);
 
-/** Whether writes would wait in vain for a member with this sickness. */
+/** Whether a replica with this sickness blocks writes, because it cannot acknowledge them. */
 export const isBlocking = (sickness: Sickness | undefined): boolean =>
   sickness === 'network' || sickness === 'disk-hung';
 

@@ -1,4 +1,7 @@
-/** A failover that waits for missing members, although a live one has the data (protocol F9, F10). It is part of the status. */
+/**
+ * A "hold" in the cluster status: a failover that is waiting for missing replicas, although a live replica has the data
+ * (protocol F9, F10).
+ */
 import { integer, list, optional, record, text } from '../wire/shape.ts';
 
 export const HOLDS_MAX = 16;
@@ -12,7 +15,7 @@ export interface Hold {
   readonly partitions: number;
   readonly missing: readonly string[];
   readonly present: readonly string[];
-  /** Left out if the wait does not end by itself. */
+  /** The time until the wait ends. Omitted if it has no time limit. */
   readonly leftMs?: number | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** A slave's search indexes in its report and in the status. The summary stays small also with thousands of indexes. */
+/** A summary of a slave's search indexes, for the cluster status. It stays small even with thousands of indexes. */
 import { INDEX_STATES, type IndexReport, type IndexState } from '../index-report.ts';
 import { quoted } from '../text/quoted.ts';
 import { hash32 } from '../util/hash.ts';
@@ -9,7 +9,7 @@ import { list, number, oneOf, optional, record, text } from '../wire/shape.ts';
  */
 const LISTED_MAX = 100;
 const TEXT_BYTES_MAX = 80;
-/** An escaped byte has up to four characters, and a cut text ends in a hash. */
+/** The maximum length after escaping: up to four characters per byte, plus the hash that ends a truncated text. */
 const TEXT_LENGTH_MAX = 4 * TEXT_BYTES_MAX + 16;
 
 export interface IndexSummary {

@@ -1,26 +1,27 @@
 /**
- * The error for a client whose order (users, functions, `maxmemory`, a stage, `PIAZZA DRAIN` and the like) has not ended with `OK`.
+ * Builds the client's error for a failed admin command (an "order"), such as `PIAZZA DRAIN` or a change of users,
+ * functions or `maxmemory`.
  *
- * Between servers, the reason travels as a sentence. Most sentences mean that nothing was done. Those below mean that
- * the order is journaled, or may be. Servers of all versions recognize them by their first words, which must not
- * change.
+ * Servers pass the reason to each other as text. Most reasons mean that nothing was done. The reasons defined below
+ * mean that the change was or may have been committed, and so become UNCERTAIN errors. Servers of all versions
+ * recognize these reasons by their first words, which must not change.
  */
 import { uncertain } from '../fault.ts';
 import { Failure } from '../reply.ts';
 
-/** A leader stops, or is deposed, while it carries out the order. */
+/** The leader stopped or was deposed while it was running the command. */
 export const LEADER_STOPS = 'the coordination server is stopping';
 
-/** A standby has sent the order, and loses the leader before the answer. */
+/** A standby forwarded the command, and lost contact with the leader before the reply. */
 export const LEADER_GONE = 'the leading coordination server is gone';
 
-/** A slave has sent the order, and gets no answer. */
+/** A slave forwarded the command, and got no reply. */
 export const LEADER_SILENT = 'the coordination server has not answered';
 
-/** The order is durable, but some servers may not have applied it yet (`coordination/membership/order.ts`). */
+/** The change is durable, but some servers may not have applied it yet (`coordination/membership/order.ts`). */
 const UNHEARD = /^(?:the \w+ have changed, but )?some (?:slaves|coordination servers) have not confirmed /;
 
-/** A slave was told to veto, and has not said that it does. */
+/** A slave did not confirm `PIAZZA VETO`. */
 const VETO_UNHEARD = /^\S+ did not answer$/;
 
 export function orderErrorOf(reason: string): Failure {

@@ -5,7 +5,9 @@ import type { Usage } from './usage.ts';
 export interface ProcessReport {
   /** The address of the process's machine, as in `Status.machines`. */
   readonly machine: string;
-  /** A `piazza-server` has both `server` and `slave`. Their states and partitions tell its roles. */
+  /**
+   * `server` is set if the process runs a coordination server, `slave` if it runs a slave. `piazza-server` runs both.
+   */
   readonly server: ServerStatus | undefined;
   readonly slave: SlaveStatus | undefined;
   readonly isAlive: boolean;

@@ -1,11 +1,11 @@
 /**
- * What coordination servers tell each other. Each opens a link to the peer port of all others, and greets them
- * there:
+ * The messages between coordination servers. Each server opens a link to the peer port of every other, and sends a
+ * hello (`attend`):
  *
- *     one that stands by ── attend, hears, errand ──► the leader
- *                        ◄── attended, leads, view, lost, users, done, and questions to its voter ──
+ *              a standby ── attend, hears, errand ──► the leader
+ *                        ◄── attended, leads, view, lost, users, done, and metadata log requests ──
  *
- * So everything that only a leader knows goes one way, and a server that stands by serves clients with it.
+ * Cluster state thus flows from the leader to the standbys, which use it to serve their own clients.
  */
 import type { Address } from '../address.ts';
 import type { EpochHistory } from '../journal/forced-quorum.ts';
@@ -15,8 +15,8 @@ import type { VoterClaim, Program } from './control.ts';
 import type { UsageReport } from './usage.ts';
 
 /**
- * How often each server sends a sign of life, and how long it may be silent. A machine that is gone closes no
- * connection.
+ * The interval between a server's heartbeats, and the silence after which it counts as down. Heartbeats are needed
+ * because a failed host does not close its connections.
  */
 export const SIGN_EVERY_MS = 2_000;
 export const SILENCE_MS = 5_000;
@@ -40,14 +40,14 @@ export interface ServerHello extends ServerPorts {
   readonly clusterId: string | undefined;
   /** The epochs of the sender's metadata log. Omitted if it has no log, and by version 0.1.0. */
   readonly history?: EpochHistory | undefined;
-  /** Names this start of the server. */
+  /** Identifies this run of the server. It changes with each restart. */
   readonly start: string;
   readonly program: Program;
-  /** The sender's own directory, as a voter. */
+  /** The sender's replica of the metadata log. */
   readonly keeper: VoterClaim;
   /**
-   * True if the sender hears a leader, leads (J9), abstains (U6), or only knows from its slaves that there is a cluster
-   * (J12).
+   * True if the sender is the leader or is in contact with one (J9). Also true if it abstains from elections (U6), or
+   * knows of the cluster only through slaves (J12).
    */
   readonly isLed: boolean;
   /** The slave that runs in the same process, if there is one. */
@@ -64,17 +64,16 @@ export interface ServerHello extends ServerPorts {
 export interface DeclaredLines {
   readonly kind: 'replace';
   /**
-   * The ACL lines without rules that change nothing. Servers of all versions compare them to detect a changed
-   * configuration.
+   * The ACL lines without redundant rules. Servers of all versions compare these lines to detect a changed config file.
    */
   readonly lines: readonly string[];
-  /** The lines including rules that change nothing. Omitted if there are no such rules, and by the previous release. */
+  /** The ACL lines including redundant rules. Omitted if there are no such rules, and by the previous release. */
   readonly fullLines?: readonly string[] | undefined;
 }
 
 /**
- * What a server's configuration says about users: the ACL lines of all users, or the words that give `default` its
- * passwords.
+ * The users that a server's options or config file declare: either the ACL lines of all users, or the ACL rules that
+ * set the passwords of `default`.
  */
 export type DeclaredUsers =
   DeclaredLines | { readonly kind: 'set'; readonly name: string; readonly words: readonly string[] };
@@ -82,23 +81,26 @@ export type DeclaredUsers =
 export type FromServer =
   | ServerHello
   /**
-   * Sent after `attend`, and after each change (S4). `users` is omitted if the sender's configuration says nothing
-   * about users.
+   * The sender's declared users. Sent after `attend`, and whenever they change (S4). `users` is omitted if the sender's
+   * options and config file declare none.
    */
   | {
       readonly kind: 'declares';
       readonly users?: DeclaredUsers | undefined;
-      /** The sender's file was found to match the users that were in force. */
+      /** Set if the sender's file was found to match the cluster's active users. */
       readonly isAdopted?: boolean | undefined;
     }
-  /** Whether the sender hears a leader or leads (J9), and which version of the users it has applied (S1). */
+  /**
+   * A heartbeat. `isLed`: see `ServerHello.isLed`, which this message updates (J9). `users`: the version of the ACL
+   * users that it has applied (S1).
+   */
   | {
       readonly kind: 'hears';
       readonly isLed: boolean;
       readonly users: number;
-      /** As in the hello. */
+      /** See `ServerHello.history`. */
       readonly history?: EpochHistory | undefined;
-      /** By how much a starved leader lengthens its timeouts (U9). 0 from a standby, which must not delay a failover. */
+      /** How much an overloaded leader extends its timeouts (U9). A standby sends 0, so as not to delay a failover. */
       readonly slackMs?: number | undefined;
       /** Omitted if a slave in the same process reports the usage. */
       readonly report?: UsageReport | undefined;
@@ -113,7 +115,7 @@ export type FromServer =
       readonly words: readonly string[];
     };
 
-/** Where a server is, for those that have not met it. */
+/** A coordination server's address, passed on to servers that have not connected to it yet. */
 export interface ServerPlace extends Address {
   readonly store: StoreId;
 }
@@ -125,9 +127,9 @@ export interface InfoPart {
 
 export type ToServer =
   /**
-   * The answer to `attend` and `hears`. `store` is the answering server's directory, and `others` the other servers
-   * connected to it. `info` is its INFO about the cluster, if it leads. `entry` is its own address in the list of
-   * servers, if known.
+   * The reply to `attend` and `hears`. `store` is the replying server's store id, and `others` lists the other servers
+   * that are connected to it. `info` holds the cluster's INFO sections, and is sent only by the leader. `entry` is the
+   * replying server's address in the configured server list, if known.
    */
   | {
       readonly kind: 'attended';

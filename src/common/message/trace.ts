@@ -3,8 +3,8 @@
  *
  *     [the command's reply, a bulk string with Span[] as JSON]        the outermost span first
  *
- * Each span is measured by one process with its monotonic clock, and nobody compares the clocks of two machines. So it is
- * known how long a span took, but not when it began within the one around it. Keys and values are never in a span.
+ * Each span is measured by one process with its monotonic clock, and clocks of different hosts are never compared. So a
+ * trace gives each span's duration, but not its offset within the enclosing span. Spans never contain keys or values.
  */
 import type { Reply } from '../reply.ts';
 import { integer, list, number, optional, record, text } from '../wire/shape.ts';

@@ -1,4 +1,4 @@
-/** How often clients of a slave were told that the outcome of a write is not known, for one cause (`common/fault.ts`). */
+/** The number of UNCERTAIN errors (write outcome unknown) that a slave has returned, per cause (`common/fault.ts`). */
 import { integer, list, record, text } from '../wire/shape.ts';
 
 export interface UncertainCount {
@@ -6,7 +6,7 @@ export interface UncertainCount {
   readonly count: number;
 }
 
-/** Far more than there are causes. */
+/** The maximum length of the list, far above the number of causes. */
 const CAUSES_MAX = 64;
 
 export const uncertainCounts = list(

@@ -1,4 +1,4 @@
-/** What a process reports of itself every few seconds, for operators. No decision of the cluster depends on it. */
+/** The statistics that each process reports every few seconds. They are only shown to operators, never acted on. */
 import type { Histogram } from '../histogram.ts';
 import { histogram } from './value-shapes.ts';
 import type { Space } from '../disk-space.ts';
@@ -15,20 +15,20 @@ export interface ExpiringKeys {
 
 export const USAGE_EVERY_MS = 2_000;
 
-/** An older report is not shown. */
+/** The age after which a report is no longer shown. */
 export const USAGE_AGE_MS_MAX = 5 * USAGE_EVERY_MS;
 
-/** The maximum length of each list of names. The most frequent names are reported. */
+/** The maximum length of each list of error codes, commands or hosts. The most frequent entries are reported. */
 export const NAMES_MAX = 32;
 export const NAME_LENGTH_MAX = 64;
 
 export interface NamedCount {
-  /** Printable ASCII. Clients can choose it. */
+  /** An error code or command name, in printable ASCII. It is untrusted, since clients control it. */
   readonly name: string;
   readonly count: number;
 }
 
-/** What protects a server's client ports from strangers. */
+/** The security settings of a server's client ports. */
 export interface Guards {
   /** Whether any client port listens beyond loopback. */
   readonly isExposed: boolean;
@@ -46,12 +46,12 @@ export interface TroubledName {
 }
 
 export interface PauseState {
-  /** 0: there is no pause. */
+  /** The remaining time of CLIENT PAUSE, or 0 if clients are not paused. */
   readonly leftMs: number;
   readonly isForAll: boolean;
 }
 
-/** Counts are since the start of the process. CONFIG RESETSTAT resets those of errors and unknown commands. */
+/** A process's statistics. Counters run from its start; CONFIG RESETSTAT resets `errors` and `unknownCommands`. */
 export interface Usage {
   /** Resident memory; on Linux without the mapped pages of files. */
   readonly memoryBytes: number;
@@ -61,7 +61,7 @@ export interface Usage {
   readonly uptimeMs?: number | undefined;
   /** The clients connected now, not counting other servers. */
   readonly clients: number;
-  /** As `total_commands_processed` in INFO: at a slave also those that gateways have forwarded. */
+  /** The same as `total_commands_processed` in INFO. At a slave, it includes commands that gateways have forwarded. */
   readonly commands: number;
   /** Error replies to clients, by code, as in INFO errorstats. The most frequent code is first. */
   readonly errors: readonly NamedCount[];
@@ -98,7 +98,7 @@ export interface Usage {
   readonly expiredFields?: number | undefined;
   /** The keys with a TTL in the partitions that the slave owns, as of their last checkpoints. Databases without any are left out. */
   readonly expiring?: readonly ExpiringKeys[] | undefined;
-  /** Keys that reads have found, and those that they have not. */
+  /** Keyspace hits and misses, as in INFO. */
   readonly hits?: number | undefined;
   readonly misses?: number | undefined;
   /** The mean time of a write to the log, with its fsync, in the last minute. Left out if there was none. */

@@ -18,7 +18,7 @@ import {
   text,
 } from '../wire/shape.ts';
 
-/** More forced quorums than a cluster ever has. */
+/** The maximum number of skipped epoch ranges. Each forced quorum adds one, so no real cluster reaches this. */
 const LOST_MAX = 1_000;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
@@ -30,7 +30,7 @@ export const epochHistory = record<EpochHistory>({
 });
 
 export const histogram = record<Histogram>({
-  // A shape returns a list of its own, which may be changed.
+  // The cast to a mutable array is safe, because the validator returns a fresh copy.
   counts: such(
     list(integer(0, Number.MAX_SAFE_INTEGER), BUCKETS),
     ({ length }) => length === BUCKETS,

@@ -1,6 +1,8 @@
-/** Says in time that a certificate is about to expire. */
+/** The advance warning that a TLS certificate is about to expire. */
 
-/** Enough time to order a new certificate. Operators who renew a month early never see the notice. */
+/**
+ * How early the warning begins: in time to get a new certificate, but after the usual renewal a month before expiry.
+ */
 const NOTICE_MS = 14 * 86_400_000;
 
 /** The warning, or undefined if it is not due yet. `until` is the expiry date to display. */

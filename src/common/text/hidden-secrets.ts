@@ -10,7 +10,8 @@ const WITH_VALUE = new RegExp(`^(${SECRET_OPTION}[= ]).*$`, 'is');
 const RENAMING = /^--rename-command$/i;
 
 /**
- * Matches from the password in a word's first URL to the word's last `@`. A login without a colon counts as a password.
+ * Matches the password in an argument's first URL, up to the argument's last `@`. User info without a colon is treated
+ * as a password.
  */
 const IN_URL = /^((?:(?!:\/\/).){0,1024}:\/\/(?:[^:/@]*:)?).*@/s;
 

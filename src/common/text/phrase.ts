@@ -1,9 +1,10 @@
 /**
- * A message whose names are fields, so that it can be rendered in the words of the ring or of one Redis.
+ * A message for operators in which server names stay separate fields. It can thus be worded either for a sharded
+ * cluster (a "ring"), or for a cluster that poses as one standalone Redis.
  *
  *     phrase`${named(slave)} is well again`   ──►   [{ text: '10.0.0.1-6379', isName: true }, { text: ' is well again' }]
  *
- * The names of machines are not known here (`status/text/machine-words.ts`).
+ * The display names of hosts are filled in later, by `status/text/machine-words.ts`.
  */
 export interface PhrasePart {
   /** The wording for a ring. */
@@ -14,7 +15,7 @@ export interface PhrasePart {
   readonly oneRedis?: string;
 }
 
-/** A string reads the same everywhere. */
+/** A list of parts, or a plain string if the wording never varies. */
 export type Phrase = string | readonly PhrasePart[];
 
 export function partsOf(said: Phrase): readonly PhrasePart[] {
@@ -28,7 +29,7 @@ export const phrase = (texts: TemplateStringsArray, ...fields: readonly (Phrase 
     return [...partsOf(text), ...partsOf(typeof field === 'number' ? String(field) : field)];
   });
 
-/** `name`: a slave's id, `slave ID`, or `coordination server ADDRESS`. */
+/** Marks a text as a server's name. `name` is a slave's id, `slave ID`, or `coordination server ADDRESS`. */
 export const named = (name: string): Phrase => [{ text: name, isName: true }];
 
 export const namedSlave = (id: string): Phrase => named(`slave ${id}`);

@@ -26,7 +26,7 @@ const LENGTHS = Uint8Array.from(FORMS, ({ length }) => length);
 
 const SLICE_BYTES = 1 << 16;
 
-/** The text is in quotes, and `splitInline` turns it back into the same bytes. */
+/** Escapes the bytes and wraps them in double quotes. `splitInline` parses the result back into the same bytes. */
 export function quoted(bytes: Buffer): string {
   const room = Buffer.alloc(4 * Math.min(bytes.length, SLICE_BYTES));
   let text = '"';

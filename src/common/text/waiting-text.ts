@@ -7,16 +7,16 @@ export interface Waiting {
   readonly partitions: number;
   /** Other partitions that answer reads but take no writes. */
   readonly readOnly: number;
-  /** How long the first of all these partitions has been closed; 0 if there are none. */
+  /** The longest time for which any of these partitions has been unavailable or read-only; 0 if there are none. */
   readonly sinceMs: number;
 }
 
 /**
- * An orderly leadership transfer closes a partition for less than this. Clients only wait a little longer and need not be told.
+ * Shorter outages are not reported. A planned leadership transfer takes less time, and only delays clients slightly.
  */
 const NOTICED_MS = 100;
 
-/** Undefined if there is nothing to report. `all` is the number of partitions. */
+/** The sentence, or undefined if there is nothing to report. `all` is the total number of partitions. */
 export function waitingText(waiting: Waiting | undefined, all: number): string | undefined {
   if (waiting === undefined || waiting.sinceMs < NOTICED_MS) return undefined;
   const { partitions, readOnly, sinceMs } = waiting;

@@ -10,7 +10,7 @@ export function addAll<V>(list: V[], values: Iterable<V>): void {
   for (const value of values) list.push(value);
 }
 
-/** As `Array.flat`, which takes ten times as long. */
+/** Like `Array.flat`, but ten times as fast. */
 export function flat<Item>(lists: readonly (readonly Item[])[]): Item[] {
   const items: Item[] = [];
   for (const list of lists) addAll(items, list);

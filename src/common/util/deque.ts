@@ -18,10 +18,13 @@ export class Deque<Item> {
     this.#items.push(item);
   }
 
-  /** Inserts an item in front of the items at the end that belong behind it. */
+  /**
+   * Inserts an item in sort order, searching from the end: it goes before the trailing items that `belongsBehind`
+   * accepts.
+   */
   insert(item: Item, belongsBehind: (other: Item) => boolean): void {
     let place = this.#items.length;
-    // Only the front has free slots.
+    // The cast is safe, since only the slots before `#front` are empty.
     while (place > this.#front && belongsBehind(this.#items[place - 1] as Item)) place -= 1;
     if (place === this.#items.length) this.#items.push(item);
     else this.#items.splice(place, 0, item);
@@ -63,7 +66,7 @@ export class Deque<Item> {
   }
 
   *[Symbol.iterator](): Iterator<Item> {
-    // Only the slots before `#front` are free.
+    // The cast is safe, since only the slots before `#front` are empty.
     for (let index = this.#front; index < this.#items.length; index += 1) yield this.#items[index] as Item;
   }
 }

@@ -1,2 +1,2 @@
-/** The buffer without bytes, for what is missing and for what is empty. */
+/** A shared empty buffer, also used as the default for missing values. */
 export const EMPTY: Buffer = Buffer.alloc(0);

@@ -4,7 +4,7 @@
  * FNV-1a reads the text, and the final step of Murmur3 then mixes all bits. FNV-1a alone gives neighbouring values to
  * names that differ only in their last character, such as `s1#0` and `s1#1`. It is not a cryptographic hash.
  *
- * The tokens of every cluster depend on it, so its values must never change. Tests check them.
+ * The hash ring of every existing cluster depends on this function, so its values must never change. Tests check them.
  */
 const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
@@ -19,7 +19,7 @@ export function fnv1a(text: string): number {
   return hash >>> 0;
 }
 
-/** Like `fnv1a` of the text that has one character for each of these bytes. */
+/** The same hash as `fnv1a` of these bytes decoded as latin1. */
 export function fnv1aOfBytes(bytes: Buffer, from: number, to: number): number {
   let hash = FNV_OFFSET;
   for (let at = from; at < to; at += 1) hash = Math.imul(hash ^ (bytes[at] as number), FNV_PRIME); // In bounds.

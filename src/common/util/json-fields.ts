@@ -13,7 +13,7 @@ export interface Field {
 const OPENING = '{[';
 const CLOSING = '}]';
 
-/** The text must be one that `JSON.parse` takes for an object. */
+/** The fields of an object, in source order. The text must be a valid JSON object. */
 export function fieldsIn(object: string): readonly Field[] {
   const fields: Field[] = [];
   let at = object.indexOf('{') + 1;
@@ -28,7 +28,7 @@ export function fieldsIn(object: string): readonly Field[] {
   }
 }
 
-/** The elements of an array, each as it is written. The text must be one that `JSON.parse` takes for an array. */
+/** The source text of each element. The text must be a valid JSON array. */
 export function elementsIn(array: string): readonly string[] {
   const inside = array.trim().slice(1, -1);
   const elements: string[] = [];
@@ -64,7 +64,7 @@ function endOfValue(text: string, from: number): number {
   return at;
 }
 
-/** The place behind the closing quote. An odd number of backslashes before a quote makes it a part of the string. */
+/** The index after a string's closing quote. A quote that follows an odd number of backslashes is escaped. */
 function endOfString(text: string, start: number): number {
   for (let quote = text.indexOf('"', start + 1); quote !== -1; quote = text.indexOf('"', quote + 1)) {
     let before = quote - 1;

@@ -14,7 +14,7 @@ export function beforeAllocating(bytes: number): void {
   if (bytes >= LARGE_BYTES) collect?.(bytes);
 }
 
-/** As `Buffer.alloc`, for what may be large. */
+/** Like `Buffer.alloc`, but may collect garbage first if the buffer is large. */
 export function allocate(bytes: number): Buffer {
   beforeAllocating(bytes);
   return Buffer.alloc(bytes);

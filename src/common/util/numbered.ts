@@ -1,14 +1,14 @@
 /**
- * Items that wait under numbers, such as commands without an answer. Each new item gets the next number, and most leave
- * in about the order in which they came.
+ * A ring buffer of pending items, such as unanswered commands, indexed by sequence number. Each new item gets the next
+ * number, and most items are removed in roughly the order in which they were added.
  *
  *      │ free │ 41 │ taken │ 43 │ 44 │ free │
  *               oldest              next
  *
- * A `Map` would do the same, but not if it is filled and emptied in every turn. V8 makes a new table whenever a `Map` or a
- * `Set` grows or shrinks, and each discarded table refers to the next one. Once a table counts as old, everything behind it
- * stays in memory until the next full collection, with all that was in it. This takes more than ten times as long as with
- * a new map in each turn:
+ * A `Map` is slow if it is filled and emptied in every event-loop turn. V8 allocates a new hash table whenever a `Map`
+ * or `Set` grows or shrinks, and each discarded table points to its successor. Once one table is promoted to the old
+ * generation, all of its successors and their contents stay in memory until the next full collection. The following
+ * loop takes over ten times as long as it would with a new map in each turn:
  *
  *     const map = new Map([['x', 1]]);
  *     map.delete('x');
@@ -18,7 +18,7 @@
  *       for (let item = 0; item < 50; item += 1) map.delete(turn * 50 + item);
  *     }
  *
- * A profile only says "garbage collector". `node --trace-gc --trace-gc-nvp` shows it: bytes survive that nothing holds.
+ * A CPU profile only shows time in the garbage collector. `node --trace-gc --trace-gc-nvp` shows the surviving garbage.
  */
 const SLOTS_MIN = 64;
 
@@ -28,7 +28,7 @@ export class Numbered<Item> {
   #oldest = 0;
   #next = 0;
   #size = 0;
-  /** Items from before `#oldest` that wait much longer than others. */
+  /** Long-lived items that were moved out of the ring. Their numbers are below `#oldest`. */
   readonly #stragglers = new Map<number, Item>();
 
   /** How many items are waiting. */
@@ -89,7 +89,7 @@ export class Numbered<Item> {
     return number % this.#slots.length;
   }
 
-  /** Doubles the slots, or takes the few items out of the older half of them. */
+  /** Doubles the ring or, if it is mostly empty, moves the items of its older half to `#stragglers`. */
   #makeRoom(): void {
     const { length } = this.#slots;
     if (this.#size > length / 4) return this.#grow(2 * length);

@@ -1,7 +1,7 @@
 /**
- * SHA-256 (FIPS 180-4), by which long keys are told apart in a store.
+ * SHA-256 (FIPS 180-4), which the store uses to distinguish long keys.
  *
- * Node's implementation may be imported only by I/O code, and the laboratory's page runs without Node.
+ * Node's implementation is not used: only I/O code may import it, and this code also runs in the browser simulation.
  */
 const BLOCK_BYTES = 64;
 const ROUNDS = 64;

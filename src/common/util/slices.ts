@@ -1,4 +1,7 @@
-/** Work on hundreds of MiB goes in slices, between which progress is noted. One call for all of it would look like a hang. */
+/**
+ * Processes very large buffers in slices, reporting progress in between (`progress.ts`). A single call on hundreds of
+ * MiB would look like a hang to the failure detector.
+ */
 import { allocate } from './large-buffers.ts';
 import { noteProgress } from '../progress.ts';
 
@@ -12,14 +15,14 @@ export function* slicesOf(bytes: Buffer): Iterable<Buffer> {
   }
 }
 
-/** Copies the bytes to `from`, and returns where they end. */
+/** Copies `bytes` into `target` at the offset `from`, and returns the end offset. */
 export function putSlices(target: Buffer, from: number, bytes: Buffer): number {
   let at = from;
   for (const slice of slicesOf(bytes)) at += slice.copy(target, at);
   return at;
 }
 
-/** As `Buffer.concat`. */
+/** Like `Buffer.concat`, but copies in slices. */
 export function joined(pieces: readonly Buffer[]): Buffer {
   const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
   if (length <= SLICE_BYTES) return Buffer.concat(pieces, length);

@@ -15,8 +15,8 @@
 import { invariant } from '../invariant.ts';
 
 /**
- * Small enough that moving the end of a chunk takes less time than the searches, and large enough to keep the number of
- * chunks low.
+ * The maximum number of keys in a chunk: small enough that shifting a chunk's keys costs less than the binary searches,
+ * and large enough to keep the number of chunks low.
  */
 const CHUNK_MAX = 512;
 

@@ -1,6 +1,8 @@
 /** Reads the message and the code of anything that was thrown, even if it is not an `Error`. */
 
-/** The most inner errors that a message lists. There is one per address, and a name rarely has more addresses. */
+/**
+ * The maximum number of inner errors in a message. A failed connect has one per IP address, and rarely more than this.
+ */
 const TOLD_MAX = 3;
 
 /**
@@ -18,8 +20,8 @@ export function messageOf(error: unknown): string {
 }
 
 /**
- * The system's error code, such as `ECONNREFUSED`, if there is one. Several errors have a code together only if it is
- * the same: one address that refuses says nothing about the others.
+ * The system's error code, such as `ECONNREFUSED`, if there is one. An `AggregateError` has a code only if all of its
+ * errors agree, since a refusal at one IP address says nothing about the other addresses.
  */
 export function codeOf(error: unknown): string | undefined {
   if (error instanceof AggregateError) {

@@ -1,5 +1,5 @@
 /**
- * Removes the blanks around a text whose characters are bytes. `trim` would also remove byte 0xa0, which is the end of an à in
- * UTF-8.
+ * Trims ASCII whitespace from a latin1 string that holds raw bytes. `trim` would also remove the byte 0xa0, which
+ * occurs inside UTF-8 characters such as à.
  */
 export const trimmed = (text: string): string => text.replace(/^[ \t\r\n]+|[ \t\r\n]+$/g, '');

@@ -6,13 +6,13 @@
  *                 only if either is not 0: u8 busy │ u32 suspect
  *     answer      u32 magic "PZZA" │ u8 version 3 │ u8 kind 2 │ u8 verdict │ text cluster │ u48 sequence
  *
- * A heartbeat always fits into a datagram that no network splits. The list of unheard peers is shortened if necessary;
- * there is room for 14 of the longest names, or some hundred short ones. When the coordination server has separated the
- * first pairs that do not hear each other, there is room for the next ones.
+ * A heartbeat is always small enough to avoid IP fragmentation. If necessary, the list of unreachable ("unheard") peers
+ * is truncated; it has room for 14 names of the maximum length, or over a hundred short ones. Once the coordination
+ * server has dealt with the listed peers, later heartbeats have room for the rest.
  *
- * The decoders accept any bytes, and return undefined if these are not valid. Datagrams come before anything could be
- * agreed on, so their version stays the same, and what later programs add at their end is ignored. They are signed when
- * they are sent (`io/signed-datagram.ts`). This file does not know which slaves are alive, or which cluster this is.
+ * The decoders accept any bytes, and return undefined for invalid input. Datagrams have no version negotiation, so
+ * their version byte never changes, and fields that later releases append are ignored. Datagrams are signed when they
+ * are sent (`io/signed-datagram.ts`). Checking the cluster id and judging liveness are left to the caller.
  */
 import type { SlaveId, StoreId } from '../ids.ts';
 import { FieldReader, FieldWriter, isText, STORE_BYTES, textBytes } from './fields.ts';
@@ -24,15 +24,15 @@ export interface Heartbeat {
   readonly bootNonce: string;
   /** Counts the datagrams since this start of the slave, from 1. */
   readonly sequence: number;
-  /** How many turns the main loop has made. If it is idle, a timer counts. */
+  /** A count of the main thread's event-loop turns. A timer keeps it advancing while the slave is idle. */
   readonly loopCounter: number;
   /** How late the main loop's timer was when it last ran, in whole milliseconds. */
   readonly loopLagMs: number;
-  /** A commit to the store has been stuck for a whole window. */
+  /** A commit to the store has been stuck for a whole failure timeout. */
   readonly commitHung: boolean;
-  /** The peers that have given no lease for a whole window. The list may be incomplete. */
+  /** The peers that have not renewed this slave's lease for a whole failure timeout. The list may be truncated. */
   readonly unheard: readonly SlaveId[];
-  /** The main loop is late but at work, or a very large write is under way (B2). */
+  /** The event loop is blocked but making progress, or a very large write is under way (B2). */
   readonly isBusy?: boolean;
   /** The fingerprint of the command that is to blame if the slave dies now (B4); 0: none. */
   readonly suspect?: number;
@@ -134,7 +134,7 @@ function begun(kind: number, bytes: number): FieldWriter {
   return writer;
 }
 
-/** A reader positioned after the common fields. It is broken if this is not a datagram of this kind. */
+/** A reader positioned after the common header. It is in its failed state if this is not a datagram of this kind. */
 function opened(kind: number, bytes: Buffer): FieldReader {
   const reader = new FieldReader(bytes);
   const isOurs = reader.u32() === MAGIC && reader.u8() === VERSION && reader.u8() === kind;
@@ -142,7 +142,7 @@ function opened(kind: number, bytes: Buffer): FieldReader {
   return reader;
 }
 
-/** As many of the first slaves as fit into this many bytes, and the bytes that they need. */
+/** The longest prefix of `slaves` that fits into `room` bytes, and its encoded size. */
 function fitting(slaves: readonly SlaveId[], room: number): { unheard: readonly SlaveId[]; bytes: number } {
   const unheard: SlaveId[] = [];
   let bytes = 0;

@@ -3,8 +3,9 @@
  *
  *     "PZZA" │ u8 version 3 │ u8 kind: 3 request, 4 reply
  *
- * They are not signed, and say nothing but that the port is open. A reply is no larger than the request and is never answered,
- * so a forged sender gains neither volume nor a loop. Servers of earlier versions count a request as malformed.
+ * They are not signed, and reveal only that the port is open. A reply is no larger than the request and is never
+ * answered, so a spoofed source address can cause neither amplification nor a loop. Servers of earlier versions count a
+ * request as malformed.
  */
 export const ECHO_REQUEST = Buffer.from('PZZA\x03\x03', 'latin1');
 export const ECHO_REPLY = Buffer.from('PZZA\x03\x04', 'latin1');

@@ -112,7 +112,7 @@ export class FieldReader {
     return this.#buffer.length - this.#at;
   }
 
-  /** Whether all fields were valid. Behind them may be some that only later versions know. */
+  /** Whether all fields read so far were valid. Unread bytes may remain, such as fields of later versions. */
   get isSound(): boolean {
     return !this.#isBroken;
   }
@@ -184,7 +184,7 @@ export class FieldReader {
   partition(): Partition {
     const index = this.u16();
     if (index >= SLOTS) this.refuse();
-    // The constructor is not called, because it builds an error message for every number.
+    // A cast is cheaper than the constructor in `ids.ts`, which prepares an error message on every call.
     return (index < SLOTS ? index : 0) as Partition;
   }
 

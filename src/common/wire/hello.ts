@@ -3,10 +3,10 @@
  *
  *     u8 type 1 │ u32 magic "PZZP" │ u16 protocol │ text cluster │ text slave │ 16 store │ text nonce │ u8 urgent │ 96 proof
  *
- * The hello says who sends all later frames (protocol N3), and which protocol version the sender speaks. These fields
- * keep their place in all future versions, and anything appended is ignored. So a peer with an unsupported version, or
- * from another cluster, can be told from a stranger. Both are mistakes of an operator, which the log must name. This
- * file does not know which slaves exist, and does not check the proof.
+ * The hello identifies the sender of all later frames (protocol N3), and its protocol version. These fields keep their
+ * positions in all future versions, and anything appended is ignored. So a slave with an unsupported version, or from
+ * another cluster, can be distinguished from an unrelated program, and the log can name the operator's mistake. The
+ * caller must check the sender's identity and proof.
  */
 import type { SlaveId, StoreId } from '../ids.ts';
 import { FieldReader, FieldWriter, PROOF_BYTES, STORE_BYTES, textBytes } from './fields.ts';
@@ -20,7 +20,7 @@ export interface Hello {
   readonly nonce: string;
   /** Whether this is the connection for frames that must not wait behind data (protocol W7). */
   readonly isUrgent: boolean;
-  /** Shows that the store is the sender's own (`io/store-key.ts`). */
+  /** A signature that proves that the sender owns the data directory `store` (`io/store-key.ts`). */
   readonly proof: Buffer;
 }
 
@@ -51,7 +51,7 @@ export function encodeHello({ clusterId, slave, store, nonce, isUrgent, proof }:
   return writer.take();
 }
 
-/** Decodes a hello for a slave of `clusterId`. Undefined if the frame is not a hello, which is an offence. */
+/** Decodes a hello for a slave of `clusterId`. Undefined if the frame is not a hello, which is a protocol error. */
 export function decodeHello(frame: Buffer, clusterId: string): Heard | undefined {
   const reader = new FieldReader(frame);
   if (reader.u8() !== HELLO_TYPE || reader.u32() !== MAGIC || reader.left < 2) return undefined;

@@ -1,6 +1,6 @@
-/** What is needed to handle bytes where they lie, without copying them or making objects of them. */
+/** Buffer cursors for parsing requests and writing replies in place, without copies or intermediate objects. */
 
-/** Bytes that have arrived. Whoever handles some of them moves `at` behind them. */
+/** Received bytes, from `at` to `end`. A consumer advances `at` past the bytes that it has handled. */
 export interface Input {
   readonly bytes: Buffer;
   at: number;

@@ -1,11 +1,11 @@
 /**
- * Decides how many commands of a connection are taken at a time.
+ * An adaptive limit on how many of a connection's commands are in progress at once.
  *
- *     fast answer     one command more, if the client makes use of them
- *     slow answer     one command less
+ *     fast answer     the limit rises by one, if the client uses at least half of it
+ *     slow answer     the limit falls by one
  *
- * Commands that are not taken wait at the client and have not started to time out here. So an overloaded server answers
- * late, but not with errors. TCP's slow start works in a similar way.
+ * Commands beyond the limit wait at the client, and their request timeouts have not started. So an overloaded server
+ * answers late rather than with errors. The scheme resembles TCP's slow start.
  */
 const FIRST = 64;
 const LEAST = 16;
@@ -15,7 +15,7 @@ export class Intake {
   readonly #longMs: number;
   #size: number;
 
-  /** `longMs`: an answer that takes longer than this means that too many commands are taken. */
+  /** `most` is the highest limit. An answer that takes longer than `longMs` counts as slow. */
   constructor(most: number, longMs: number) {
     this.#most = most;
     this.#longMs = longMs;

@@ -1,9 +1,9 @@
 /**
- * MessagePack, restricted to maps with text keys, lists, texts, numbers, flags and nil.
+ * MessagePack, restricted to maps with string keys, lists, strings, numbers, booleans and nil.
  *
- * The library does the decoding. But it does more than is safe with bytes from a stranger: it allocates lists of any
- * length that the bytes claim, follows nesting until the stack overflows, and turns extensions into dates, records and
- * regular expressions. So the bytes are checked first, without decoding them:
+ * The msgpackr library does the decoding, but is unsafe on untrusted input: it allocates lists of any declared length,
+ * follows nesting until the stack overflows, and turns extensions into dates, records and regular expressions. So the
+ * bytes are validated first, without decoding them:
  *
  *     no extension, no binary, no 64-bit integer        we never send any
  *     no list or map longer than the bytes behind it    so a false claim costs no memory
@@ -19,8 +19,8 @@ import { Packr, Unpackr } from 'msgpackr';
 const DEPTH_MAX = 8;
 
 /**
- * The weight of a list or map, compared with 1 for a plain value. The weight of our own messages is below their number
- * of bytes, because their maps contain names.
+ * The memory cost ("weight") of a list or map, where a scalar costs 1. A message's total weight is limited by its size
+ * in bytes. Our own messages stay within that limit, because their maps contain field names.
  */
 const CONTAINER_WEIGHT = 8;
 
@@ -32,7 +32,7 @@ const unpackr = new Unpackr({ useRecords: false, mapsAsObjects: true });
 
 export const pack = (value: unknown): Buffer => packr.pack(value);
 
-/** Undefined if the bytes are an offence: `isPlain` refuses them, or the key of a map is not a text. */
+/** Decodes one value. Undefined if `isPlain` rejects the bytes, or a map has a key that is not a string. */
 export function unpack(bytes: Buffer): { readonly value: unknown } | undefined {
   if (!isPlain(bytes)) return undefined;
   try {
@@ -78,7 +78,7 @@ interface Token {
 const scalar = (bytes: number): Token => ({ bytes, isContainer: false, values: 0 });
 const container = (bytes: number, values: number): Token => ({ bytes, isContainer: true, values });
 
-/** The types with a fixed size, and the bytes after the type: nil, flags, floats, integers of up to 32 bits. */
+/** The payload size of each fixed-size type, by type byte: nil, booleans, floats, and integers of up to 32 bits. */
 const PAYLOADS: ReadonlyMap<number, number> = new Map([
   [0xc0, 0],
   [0xc2, 0],

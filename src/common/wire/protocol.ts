@@ -1,13 +1,13 @@
 /**
- * The version of what servers say to each other, and which programs understand each other.
+ * The version of the wire protocol between servers.
  *
- * A program speaks its own version and the one before, so that servers can be upgraded one after the other. A slave names
- * its version when it registers and when it greets another slave. Both ends then use the lower one of theirs. The messages
- * that come first have the same form in all versions, and only get new fields at their end.
+ * Each build speaks its own version and the previous one, which allows rolling upgrades. A slave states its version
+ * when it registers and when it connects to another slave, and both ends then use the lower of their versions. These
+ * handshake messages have the same format in all versions, except for fields appended at the end.
  *
- * Raise the version only if an earlier one would misread what is new (CONTRIBUTING.md has the other ways).
+ * Raise the version only if an earlier build would misread a new message. CONTRIBUTING.md describes the alternatives.
  */
 export const PROTOCOL = 2;
 
-/** Whether programs of these versions have one in common. */
+/** Whether two builds with these protocol versions can talk to each other. */
 export const haveCommon = (one: number, other: number): boolean => Math.abs(one - other) <= 1;

@@ -1,5 +1,5 @@
 /**
- * Shapes check values from outside, field by field, before they get one of our types.
+ * Runtime validators ("shapes"), which check untrusted values field by field before they are given a static type.
  *
  * A shape takes any value, and returns the checked value or `REFUSED`. Shapes are combined into larger ones. Their
  * types follow from those of the values, so the compiler checks that a schema has the same fields as its type. Unknown
@@ -95,7 +95,7 @@ type FieldsByKind<T extends Tagged> = {
   readonly [Kind in T['kind']]: Fields<Omit<Extract<T, { readonly kind: Kind }>, 'kind'>>;
 };
 
-/** A record for each `kind`. The kind itself is not listed among the fields. */
+/** Validates a union that is discriminated by `kind`. `kinds` lists each variant's fields, except `kind` itself. */
 export function union<T extends Tagged>(kinds: FieldsByKind<T>): Shape<T> {
   const shapes = new Map<unknown, Shape<object>>();
   for (const [kind, fields] of Object.entries<Fields<object>>(kinds)) {

@@ -1,5 +1,5 @@
 /**
- * Checks a configuration as a whole, after its fields have been checked one by one.
+ * Validates a partition's configuration (its epoch and replicas) as a whole, after each field has been validated.
  *
  * The codecs call this, so that the invariants of `view.ts` hold for every configuration that was received.
  */

@@ -1,8 +1,8 @@
 /**
- * How late the timers of this thread fire, and timeouts that allow for it (U9).
+ * Measures how late this thread's timers fire, and extends timeouts accordingly (U9). The extension is called "slack".
  *
- * On a starved machine an answer is late because nobody gets a processor. To give up and dial again costs more processor time
- * than to wait, and so makes every later answer later still.
+ * On an overloaded host, replies are late because processes get no CPU time. Giving up and reconnecting costs more CPU
+ * time than waiting, and so would delay later replies even more.
  */
 import { now } from '../../io/clock.ts';
 import { type Lateness, noteLate, noteSlack, OURSELVES, slackOf } from '../lateness.ts';
@@ -11,7 +11,7 @@ const LOOK_EVERY_MS = 250;
 
 const lateness: Lateness = new Map();
 
-/** The lateness that the leader has reported. */
+/** The lateness that the leading coordination server has reported. */
 const reported: Lateness = new Map();
 
 /** Starts measuring. A server calls this once in each thread; otherwise the thread's own slack stays 0. */
@@ -26,8 +26,8 @@ export function watchLateness(): void {
 export const ownSlackMs = (): number => slackOf(lateness, now());
 
 /**
- * Records the leader's slack. A leader has far more to do than a standby on the same machine, whose own timers may all
- * be on time.
+ * Records the slack that the leading coordination server reports. A standby needs this because it has far less work
+ * than the leader, so its own timers may be punctual even on the same overloaded host.
  */
 export function noteSlackElsewhere(ms: number): void {
   noteSlack(reported, ms, now());
@@ -36,7 +36,9 @@ export function noteSlackElsewhere(ms: number): void {
 /** How much longer than usual an answer may take at present. */
 export const slackMs = (): number => Math.max(ownSlackMs(), slackOf(reported, now()));
 
-/** Calls `then` after `ms` plus the slack that applies by then. Returns a function that cancels the timer. */
+/**
+ * Calls `then` after `ms`, plus the slack as measured when `ms` has passed. Returns a function that cancels the timer.
+ */
 export function afterSlack(ms: number, then: () => void): () => void {
   let timer = setTimeout(() => {
     const moreMs = slackMs();

@@ -1,8 +1,9 @@
 /**
- * Reads the command line. The result is a config, a text to print (such as the help), or complaints.
+ * Parses a server's command line. The result is a config, a text to print (such as the help), or error messages
+ * ("complaints").
  *
- * yargs splits the words and formats the help. The values are checked against our own schema, so that a wrong number
- * gets the same complaint wherever it comes from. Wrong usage ends every program of Piazza with exit status 2.
+ * yargs splits the arguments and formats the help. Values are validated against our own schema, so that a bad value
+ * gets the same message whether it comes from an option, a variable or a file. Usage errors exit with status 2.
  */
 import { existsSync, readFileSync } from 'node:fs';
 
@@ -24,7 +25,7 @@ type ServerName = Exclude<ProgramName, 'piazza-client'>;
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** Settings files are short. A larger file cannot be one. */
+/** The size limit of a settings file. A larger file must have been named by mistake. */
 const CONFIG_FILE_BYTES_MAX = 1024 * 1024;
 
 const HELP_COLUMNS_MAX = 110;
@@ -47,7 +48,7 @@ export type CommandLine<Name extends ServerName> =
   /** For `--help` and `--version`: print the text and exit with status 0. */
   | { readonly kind: 'print'; readonly text: string };
 
-/** The config for this start. Ends the process after `--help`, `--version` or a complaint. */
+/** Returns the program's config. Exits the process after `--help`, `--version` or a usage error. */
 export function loadConfig<Name extends ServerName>(
   program: Name,
   argv: readonly string[],
@@ -91,7 +92,7 @@ export function readCommandLine<Name extends ServerName>(
   return resolve(program, { commandLine, env, exists: existsSync, ...found });
 }
 
-/** The file that `--config` or its variable names, if there is one; or a complaint as a string. */
+/** Reads the file that `--config` or `PIAZZA_CONFIG` names, if any. A string result is an error message. */
 export function settingsFileOf(
   commandLine: Sources['commandLine'],
   env: Env,
@@ -184,8 +185,8 @@ const yargsOption = (setting: Setting): Options => ({
 });
 
 /**
- * Removes the types, since to yargs every option is a string. Blanks take their place, so that the defaults stay
- * aligned.
+ * Removes yargs' type tags from the help, since every option is declared as a string. Spaces replace the tags, so that
+ * the defaults stay aligned.
  */
 const withoutTypes = (help: string): string =>
   help
@@ -193,7 +194,7 @@ const withoutTypes = (help: string): string =>
     .replaceAll(/ +$/gm, '')
     .replaceAll(/\n{3,}/g, '\n\n');
 
-/** The file, or a complaint as a string. */
+/** Reads a settings file. A string result is an error message. */
 function readFile(name: string): (Sources['file'] & object) | string {
   try {
     const text = plainBytes(readFileSync(name));

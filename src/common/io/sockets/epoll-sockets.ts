@@ -1,5 +1,5 @@
 /**
- * Sockets on Linux, without the streams of Node.
+ * Sockets that use Linux's epoll directly, bypassing Node's streams.
  *
  *     ready ─► read into a buffer that all share ─► handled ─► written pieces ─► end of the turn ─► sent in one call
  *
@@ -23,10 +23,10 @@ import { BROKEN, type Client, GONE, LATER, READABLE, WRITABLE } from './system.t
 /** The most bytes that one read takes from a client. */
 const INPUT_BYTES = 64 * 1024;
 
-/** Short pieces are joined, since a copy costs less than another call. */
+/** Pending buffers up to this total size are concatenated, since a copy costs less than another system call. */
 const JOINED_BYTES_MAX = 16 * 1024;
 
-/** How many clients are accepted in a turn. */
+/** The maximum number of connections that are accepted in one event-loop turn. */
 const ACCEPTED_MAX = 100;
 
 /** How long to wait when no client can be accepted, for instance because the machine has too many files open. */
@@ -48,7 +48,7 @@ export function epollSockets(epoll: Epoll): Sockets {
       return new EpollSocket(epoll, input, { file, remoteAddress }, address);
     },
     listen: async (options, accept) => {
-      // Node resolves the host and binds the port. A client that connects before we take over stays with Node.
+      // Node resolves the host and binds the port. A client that connects before we take over gets a Node socket.
       const { server, door: ofNode } = await openServer(options, accept);
       const bound = fileOf(server);
       // Without the file descriptor, Node's own server goes on serving.
@@ -112,11 +112,11 @@ class EpollSocket implements PlainSocket, Watched {
   readonly keepsInput = false;
   waitingBytes = 0;
   readonly #epoll: Epoll;
-  /** What arrives is read into this buffer. */
+  /** The read buffer, which all sockets share. */
   readonly #input: Buffer;
   readonly file: number;
   #events: SocketEvents | undefined;
-  /** Written and not sent yet. */
+  /** The buffers that were passed to `write`, but not yet to the kernel. */
   #waiting: Buffer[] = NOTHING;
   /** Whether a send is scheduled for the end of this turn. */
   #isDue = false;
@@ -188,7 +188,7 @@ class EpollSocket implements PlainSocket, Watched {
     this.#send();
   }
 
-  /** Sends what is waiting, as far as the system takes it. */
+  /** Sends as much of the pending output as the kernel accepts. */
   #send(): void {
     if (this.#isClosed) return;
     const isShort = this.#waiting.length > 1 && this.waitingBytes <= JOINED_BYTES_MAX;

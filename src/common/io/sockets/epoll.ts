@@ -1,7 +1,7 @@
 /**
  * Watches the file descriptors of `epoll-sockets.ts`, one batch in each turn of the event loop:
  *
- *     libuv wakes us ─► what is ready? ─► each is read ─► what was read is handled ─► each sends what it has ─► closed files
+ *     libuv wakes us ─► epoll_wait ─► read ready sockets ─► handle the input ─► send the output ─► close descriptors
  *
  * Node still sleeps in its own event loop: libuv watches our epoll descriptor, which reports all the others.
  *
@@ -36,12 +36,12 @@ export class Epoll {
     system.ready = () => this.#onWoken();
   }
 
-  /** Returns false if the system has no room for more files. */
+  /** Starts watching a descriptor for the `wanted` events. Returns false if the kernel cannot watch any more. */
   add(file: number, watched: Watched, wanted: number): boolean {
     if (!this.system.watch(file, wanted)) return false;
     this.#watched[file] = watched;
     this.#count += 1;
-    // While there are files, Node must not end for lack of work.
+    // Keep Node's event loop alive while any descriptor is watched.
     if (this.#count === 1) this.system.keepRunning(true);
     return true;
   }

@@ -15,8 +15,8 @@ import {
 import { SlicedWrites } from './sliced-writes.ts';
 
 /**
- * After a read of this size there is usually more to read, and Node would deliver it before it turns to other sockets.
- * So the others are read first, and the rest in the next turn.
+ * The size of a read that fills Node's buffer. More data usually follows, and Node would deliver it before serving
+ * other sockets. For fairness, the socket is therefore paused until the next event-loop turn.
  */
 const FULL_READ_BYTES = 64 * 1024;
 
@@ -46,7 +46,7 @@ export class NetSocket implements PlainSocket {
   readonly isFromServer = true;
   readonly keepsInput = true;
   readonly #socket: Socket;
-  /** Only with TLS. */
+  /** Splits large writes into slices. Used only for TLS sockets. */
   readonly #sliced: SlicedWrites | undefined;
   #events: SocketEvents | undefined;
   #isPaused = false;

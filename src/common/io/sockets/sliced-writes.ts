@@ -1,6 +1,6 @@
 /**
- * Writes to a TLS socket in slices. Node encrypts all that it is given at once, into a copy: for a large value that stalls the event
- * loop for so long that the server looks dead.
+ * Writes to a TLS socket in slices. Node encrypts each write synchronously, into a copy. For a large value that would
+ * stall the event loop for so long that the server looks dead.
  *
  * Invariant: bytes are sent in the order of the calls, and the socket is ended only after the last byte.
  */
@@ -66,7 +66,7 @@ export class SlicedWrites {
     socket.uncork();
   }
 
-  /** After an error the socket closes. */
+  /** Continues after a slice has been written. An error needs no handling here, since the socket then closes. */
   #onWritten(error: Error | null | undefined): void {
     if (error || this.#socket.destroyed) return;
     if (this.#pieces.length > 0) return this.#writeNext();

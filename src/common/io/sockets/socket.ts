@@ -2,9 +2,9 @@
  * Sockets of clients and of other servers. There are two kinds, which behave alike:
  *
  *     `net-sockets.ts`     on `node:net`; works everywhere
- *     `epoll-sockets.ts`   on Linux: the system is called directly, which takes less than half of the processor time
+ *     `epoll-sockets.ts`   on Linux: direct system calls, which take less than half the CPU time
  *
- * `sockets.ts` chooses between them. Either can turn out to speak TLS (`tls-or-plain.ts`).
+ * `sockets.ts` chooses between them. A connection of either kind can be upgraded to TLS (`tls-or-plain.ts`).
  */
 import type { Socket } from 'node:net';
 
@@ -19,9 +19,9 @@ export interface SocketEvents {
   readonly readsPerTurn?: number;
   /** The bytes are valid only during the call, unless `keepsInput` is true. */
   received(input: Input): void;
-  /** The client sends no more. */
+  /** The peer has closed its side of the connection (EOF). */
   ended(): void;
-  /** The system has taken everything that was written. It may not be called if a write has left no `waitingBytes`. */
+  /** The kernel has accepted all written bytes. This call may be skipped if a write has left no `waitingBytes`. */
   drained(): void;
   /** Everything was sent, and our side of the connection has ended. */
   finished(): void;
@@ -37,11 +37,11 @@ export interface ClientSocket {
   readonly remoteAddress: string;
   readonly localAddress: string;
   /**
-   * Whether a server of the cluster is at the other end. Known when the first bytes arrive. Without a secret nobody can
-   * prove anything, so it is true for everybody.
+   * Whether the peer is another server of the cluster. Valid once the first bytes have arrived. Always true if the
+   * cluster has no secret, since peers cannot be authenticated then.
    */
   readonly isFromServer: boolean;
-  /** Bytes that were written and that the system has not taken yet. */
+  /** The number of written bytes that the kernel has not accepted yet. */
   readonly waitingBytes: number;
   /** Whether the bytes that have arrived may be kept without a copy. */
   readonly keepsInput: boolean;
@@ -52,7 +52,7 @@ export interface ClientSocket {
   /** Stops reading until `resume`. */
   pause(): void;
   resume(): void;
-  /** Sends what was written, and then ends our side. What the client still sends is read. */
+  /** Flushes the output, and then half-closes the connection. Reading continues. */
   end(): void;
   /** Closes the socket at once. What has not been sent is lost. */
   destroy(): void;
@@ -62,11 +62,14 @@ export interface ClientSocket {
 export interface PlainSocket extends ClientSocket {
   /** The file descriptor, if it is known. The system always assigns the lowest free one. */
   readonly file: number | undefined;
-  /** Gives the connection to somebody else, who reads `unread` first. To be called in `received`. No event follows. */
+  /**
+   * Detaches the connection, and returns it as a Node socket whose input starts with `unread`. Call this only from
+   * `received`. No further events are delivered.
+   */
   release(unread: Buffer): Socket;
 }
 
-/** A port at which clients connect. */
+/** A listening socket. */
 export interface Door {
   readonly port: number;
   /** Changes `keepAliveMs` for future connections. */

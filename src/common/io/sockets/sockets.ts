@@ -1,4 +1,4 @@
-/** Chooses the sockets: those on epoll where they work, and Node's own everywhere else. */
+/** Chooses the socket implementation: epoll where it works, and Node's own sockets everywhere else. */
 import type { Socket } from 'node:net';
 
 import { Epoll } from './epoll.ts';
@@ -7,7 +7,7 @@ import { netSockets } from './net-sockets.ts';
 import type { ClientSocket, Sockets } from './socket.ts';
 import { openSystem, READABLE } from './system.ts';
 
-/** The event-loop turns within which the self-test's readable file must be reported. */
+/** How many event-loop turns the self-test (`isReported`) waits for its epoll event. */
 const TURNS_MAX = 10;
 
 /** The epoll sockets of this process. They are opened once, and never closed. */

@@ -10,17 +10,17 @@ import { getSystemErrorName } from 'node:util';
 import { formatAddress } from '../../address.ts';
 import { type Call, type Koffi, native } from '../native.ts';
 
-/** What a file is ready for. */
+/** The epoll event flags EPOLLIN and EPOLLOUT. */
 export const READABLE = 0x1;
 export const WRITABLE = 0x4;
-/** The connection has failed, or both sides have ended it. This is always reported. */
+/** EPOLLERR | EPOLLHUP: the connection has failed, or both sides have closed it. epoll always reports these events. */
 export const GONE = 0x18;
 
-/** The results of `receive` and `send`, besides a number of bytes. */
+/** Special results of `receive` and `send`: `LATER` if the call would block, `BROKEN` if it failed. */
 export const LATER = -1;
 export const BROKEN = -2;
 
-/** How `struct epoll_event` is laid out, in words. The other numbers in this file are the same on both processors. */
+/** The layout of `struct epoll_event`, in 32-bit words. All other constants here are the same on x64 and arm64. */
 interface Layout {
   readonly words: number;
   readonly fileAt: number;
@@ -59,7 +59,7 @@ const UV_POLL = 8;
 /** The size of `struct sockaddr_in6`, which is larger than its IPv4 counterpart. */
 const ADDRESS_BYTES = 28;
 const IPV6 = 10;
-/** The longest address as text, with a zero behind it. */
+/** The maximum length of an IP address as text, including the terminating NUL (INET6_ADDRSTRLEN). */
 const ADDRESS_TEXT_BYTES = 46;
 
 const PASSING: ReadonlySet<number> = new Set([constants.errno.EAGAIN, constants.errno.EINTR]);
@@ -73,7 +73,7 @@ export interface Client {
   readonly remoteAddress: string;
 }
 
-/** Undefined if this is not a Linux that we know, or if its functions cannot be called here. */
+/** Binds the native functions. Returns undefined unless this is Linux on x64 or arm64, and native calls work. */
 export function openSystem(): System | undefined {
   const layout = process.platform === 'linux' ? LAYOUTS[process.arch] : undefined;
   const koffi = native();
@@ -110,7 +110,7 @@ export class System {
   /** The `uv_poll_t` with which libuv watches our epoll descriptor. */
   readonly #handle: Buffer;
   readonly #files: number;
-  /** Called when a file is ready. Nothing may be thrown or awaited in it. */
+  /** Called by libuv when a watched descriptor is ready. The callback must not throw or await. */
   ready: () => void = () => undefined;
 
   constructor(koffi: Koffi, layout: Layout) {
@@ -141,14 +141,14 @@ export class System {
       () => this.ready(),
       koffi.pointer(koffi.proto('void PollCallback(void *, int, int)')),
     );
-    // A pointer, which is only passed on.
+    // An opaque pointer to Node's event loop.
     const loop = find('void *uv_default_loop()')();
     this.#checked(find('int uv_poll_init(void *, void *, int)')(loop, this.#handle, this.#files));
     this.#checked(find('int uv_poll_start(void *, int, void *)')(this.#handle, READABLE, callback));
     this.#letSleep(this.#handle);
   }
 
-  /** Whether Node goes on running while there is nothing else to do. */
+  /** Sets whether the epoll descriptor keeps Node's event loop alive. */
   keepRunning(isWanted: boolean): void {
     if (isWanted) this.#keepAwake(this.#handle);
     else this.#letSleep(this.#handle);
@@ -175,7 +175,7 @@ export class System {
     return this.#control(this.#files, how, file, this.#event);
   }
 
-  /** Calls `report` for each file that is ready, and for what. */
+  /** Calls `report` with each ready descriptor and its event mask. */
   eachReady(report: (file: number, isReadyFor: number) => void): void {
     const { words, fileAt } = this.#layout;
     const events = this.#events;
@@ -227,7 +227,9 @@ export class System {
     this.#checked(this.#setOption(file, level, name, bytes, bytes.byteLength));
   }
 
-  /** The next client that has connected. LATER: there is none. BROKEN: none can be accepted. */
+  /**
+   * Accepts the next connection. Returns LATER if none is pending, and BROKEN if descriptors or memory have run out.
+   */
   accept(listening: number): Client | typeof LATER | typeof BROKEN {
     this.#addressBytes[0] = ADDRESS_BYTES;
     const file = this.#accept(listening, this.#address, this.#addressBytes, NONBLOCK | CLOSE_ON_EXEC);
@@ -248,7 +250,7 @@ export class System {
     return formatAddress({ host: text, port: this.#address.readUInt16BE(2) });
   }
 
-  /** Reads what has arrived into the buffer. Returns its size; 0: the client sends no more; or LATER, or BROKEN. */
+  /** Reads into the buffer. Returns the number of bytes read, 0 at EOF, LATER or BROKEN. */
   receive(file: number, buffer: Buffer): number {
     return this.#moved(this.#receive(file, buffer, buffer.length, 0));
   }

@@ -1,4 +1,7 @@
-/** A Unix socket at which clients connect. Its file is removed when it is closed, and replaced if a crash has left it behind. */
+/**
+ * Listens for clients on a Unix socket. The socket file is removed on close, and replaced if a crash has left it
+ * behind.
+ */
 import { once } from 'node:events';
 import { chmodSync, lstatSync, rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
@@ -17,7 +20,7 @@ export interface UnixPlace {
   readonly mode: number | undefined;
 }
 
-/** Rejects with a message for a person if it cannot listen. */
+/** Starts listening. Rejects with a user-facing message if that fails. */
 export async function openUnixDoor(
   sockets: Sockets,
   { path, mode, backlog, onRefused }: UnixPlace & Pick<DoorOptions, 'backlog' | 'onRefused'>,

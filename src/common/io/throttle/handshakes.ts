@@ -1,7 +1,7 @@
 /**
- * Throttles the TLS handshakes of one port. Answering a client's hello costs a key and a signature, about a
- * millisecond, and Node would answer all hellos at once. So a connection is handed to Node only when its hello has
- * arrived and its turn has come.
+ * Throttles the TLS handshakes of one port. Answering a ClientHello takes a key generation and a signature, about a
+ * millisecond, and Node would answer all pending hellos at once. So a connection is handed to Node only when its
+ * ClientHello has arrived and the throttle admits it.
  */
 import type { Socket } from 'node:net';
 import type { Server } from 'node:tls';
@@ -10,8 +10,8 @@ import { Throttle } from './throttle.ts';
 import { afterSlack } from '../../clocks/io/thread-lateness.ts';
 
 /**
- * The minimum number of handshakes per event-loop turn. On a starved machine each outlasts a time slice, and servers
- * need more than one per turn.
+ * The minimum number of handshakes per event-loop turn. On an overloaded host a single handshake exceeds the throttle's
+ * time slice, and one per turn would be too few for the servers to connect to each other.
  */
 const HANDSHAKES_MIN = 4;
 
@@ -36,7 +36,8 @@ export function throttleHandshakes(server: Server, helloMsMax: number): void {
     afterFirstRecord(socket, () => {
       throttle.later(() => {
         cancelTimeout();
-        // A handshake with a client that has given up only keeps the others waiting, until they give up, too.
+        // Skip clients that have already disconnected. Their handshakes would delay the others until those time out
+        // too.
         if (hasEnded(socket)) socket.destroy();
         if (!socket.destroyed) for (const listener of ofNode) listener.call(server, socket);
       });
@@ -44,7 +45,7 @@ export function throttleHandshakes(server: Server, helloMsMax: number): void {
   });
 }
 
-/** Only a stream that has ended gives less than it is asked for. */
+/** Whether the peer has closed the socket. Asking for more bytes than are buffered returns data only after EOF. */
 const hasEnded = (socket: Socket): boolean => socket.read(socket.readableLength + 1) instanceof Buffer;
 
 const lateError = (): Error =>
@@ -57,7 +58,8 @@ const lateError = (): Error =>
 function afterFirstRecord(socket: Socket, then: () => void): void {
   let wanted = 1;
   let isThere = false;
-  // The listener stays, since without it a socket that was read before would flow again, and lose the record.
+  // This listener is never removed. Otherwise a socket that was read before would return to flowing mode, and the
+  // record would be lost.
   socket.on('readable', () => {
     while (!isThere) {
       const bytes: unknown = socket.read(wanted);

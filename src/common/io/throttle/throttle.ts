@@ -1,6 +1,6 @@
 /**
- * Limits the time that one port spends in a turn of the event loop on those who have not logged in. The same thread runs
- * elections, heartbeats and the commands of users, and these come between any two time slices.
+ * Limits the time per event-loop turn that one port spends on unauthenticated connections. The same thread handles
+ * elections, heartbeats and logged-in clients, which get to run between any two time slices.
  *
  *     work ─► time left, and nobody waits? ─► now
  *                    └─► waits in order ─► a later turn
@@ -9,7 +9,7 @@
  */
 import { Deque } from '../../util/deque.ts';
 
-/** Far below any heartbeat interval, also for several ports together. */
+/** The time budget per turn. It is far below any heartbeat interval, even when summed over several ports. */
 const SLICE_MS = 2;
 
 export class Throttle {
@@ -60,12 +60,12 @@ export class Throttle {
     if (this.#waiting.length === 0 || (!this.#hasTime() && this.#pieces >= this.#piecesMin)) return;
     this.#pieces += 1;
     this.#waiting.shift()?.();
-    // Streams and TLS do their part in the next tick, and its time must count.
+    // Streams and TLS defer part of the work to the next tick. Wait for that, so that it counts against the slice.
     process.nextTick(() => this.#runNext());
   }
 }
 
-/** One connection's place at a throttle. */
+/** The throttling state of one connection. */
 export class Pace {
   readonly #throttle: Throttle;
   readonly #resume: () => void;

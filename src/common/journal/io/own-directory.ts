@@ -1,6 +1,6 @@
 /**
- * The identity of a directory of the metadata log (journal). A voter is known by the id of its store (J5), and proves
- * that id with its key.
+ * The identity of a data directory that holds a replica of the metadata log (journal). Such a replica, a voter, is
+ * identified by its store id (J5), and proves that id with its private key. The record is stored under the key `d`:
  *
  *     d │ sealed { store id, its key, start }
  */
@@ -13,29 +13,27 @@ import { seal, unseal } from '../../store/sealed.ts';
 import { wallNow } from '../../io/clock.ts';
 import { DIRECTORY_KEY } from '../voter.ts';
 
-/** How often the files of a metadata log are checked (I14). They are small. */
+/** How often the metadata log's files are checked for corruption (I14). The check is cheap, since they are small. */
 export const JOURNAL_CHECK_MS = 30_000;
 
-/** What a coordination server remembers of its options. */
+/** The startup options that a coordination server has persisted, so that its next start can tell which have changed. */
 export interface KeptOptions {
   /** The fingerprint of the options with which the server last led, or became a standby. */
   readonly options?: string | undefined;
-  /** The settled options themselves. Earlier versions kept only the fingerprint. */
+  /** The options that `options` is the fingerprint of. Earlier versions kept only the fingerprint. */
   readonly settled?: SettledOptions | undefined;
-  /**
-   * Set while CONFIG REWRITE replaces the config file: the options that count as settled if the replacement took place.
-   */
+  /** Set while CONFIG REWRITE replaces the config file. These options supersede `settled` if the file was replaced. */
   readonly writing?: SettledOptions | undefined;
 }
 
 export interface OwnDirectory extends KeptOptions {
   readonly store: StoreId;
-  /** The private key of which the id is the fingerprint. */
+  /** The store's private key. The store id is the fingerprint of the matching public key. */
   readonly secret: string;
   /**
-   * The number of this start: never twice the same, and always higher than before. It is the time, and not a count: if an
-   * old copy of the directory is put back, a count would come to the same number twice, and slaves would take new writes of
-   * a gateway for old ones (E1).
+   * A number that increases with each start of the server. It is a timestamp rather than a counter: after an old copy
+   * of the directory is restored, a counter would repeat a value, and slaves would mistake the gateway's new writes for
+   * retries of old ones (E1).
    */
   readonly start: number;
 }
