@@ -1,4 +1,7 @@
-/** Chooses which host of `bind` gets the server-to-server ports, if no earlier start recorded one (`joining.ts`). */
+/**
+ * Chooses the `bind` address on which the server-to-server ports listen, unless an earlier start has recorded that
+ * choice (`joining.ts`).
+ */
 import { isAnyHost, isLoopback } from '../common/address.ts';
 
 /** What is known of the machines in `--servers`. */

@@ -1,6 +1,7 @@
 /**
- * What a machine records when it has joined its cluster, and when a later start may go by that instead of DNS.
- * A record belongs to one host: on any other, the directory may be a copy (I2).
+ * When a server has joined its cluster, it records its entry in `--servers` and its address, so that later starts need
+ * no DNS. The record is valid only on the host that wrote it, since on any other host the data directory may be a copy
+ * (I2).
  */
 import { type Address, formatAddress, isAnyHost, isLoopback } from '../common/address.ts';
 
@@ -9,12 +10,12 @@ export interface Joining {
   readonly entry: string;
   /** The address at which the other machines reached this machine. */
   readonly address: string;
-  /** The host of `bind` that led to this address, or the entry's host without `bind`. */
+  /** The `bind` value that covers `address`, or the entry's host if there is no `bind`. */
   readonly bound: string;
   readonly hostname: string;
 }
 
-/** What a start knows without DNS. */
+/** The facts that are available at startup without DNS. */
 export interface Situation {
   readonly hostname: string;
   /** The addresses of all network interfaces. */
@@ -28,7 +29,7 @@ export interface Situation {
 
 export interface Place {
   readonly entry: Address;
-  /** The host of `bind`, or of the entry, for all ports of the machine. */
+  /** The address on which all of the server's ports listen: a `bind` value, or else the entry's host. */
   readonly bound: string;
 }
 
@@ -58,7 +59,10 @@ export function placeAfter(joining: Joining, here: Situation): Place | undefined
   return advertised === entry && bound !== undefined ? { entry, bound } : undefined;
 }
 
-/** Every host has the loopback addresses, and a wrong DNS often gives one. So they count only if there is no other choice. */
+/**
+ * Whether the address belongs to this host. A loopback address counts only if the server listens on nothing else,
+ * because every host has one, and a misconfigured DNS often returns one.
+ */
 const isOwn = (address: string, entry: Address, here: Situation): boolean =>
   isLoopback(address) ? hostsOf(entry, here).every(isLoopback) : here.interfaces.includes(address);
 

@@ -1,5 +1,5 @@
 /**
- * The settings of the two parts of a machine, as they follow from those of `piazza-server`.
+ * Derives the settings of a `piazza-server`'s two parts, its slave and its coordination server. The ports are:
  *
  *     port          clients                      port + 10001   other slaves
  *     port + 80     HTTP                         port + 10002   reads from this machine's replica
@@ -17,10 +17,10 @@ import type { Additions } from './config/setup.ts';
 
 export const DISTANCES = { coordination: 10_000, peers: 10_001, reads: 10_002 };
 
-/** More copies cost time, and three outlive the loss of any machine with one to spare. */
+/** The default number of replicas. With three, two remain after any host fails; more would slow down writes. */
 const COPIES = 3;
 
-/** What is found out about this machine when it starts. */
+/** The facts about this server that are determined at startup. */
 export interface Machine {
   /** The name of the machine's slave. */
   readonly id: string;
@@ -34,8 +34,8 @@ export interface Machine {
 export interface Parts {
   readonly coordination: CoordinationConfig & Additions;
   /**
-   * Without `--servers`, its `coordination` list is empty: the port is known only once the coordination server has
-   * started.
+   * The slave's settings. Without `--servers`, their `coordination` list is empty, because that port is known only once
+   * the coordination server has started.
    */
   readonly slave: SlaveConfig & Additions;
 }
@@ -46,7 +46,7 @@ const PORTS_OPTION = '--port, from which this one follows';
 export const serversOf = ({ servers, port }: ServerConfig): readonly Address[] =>
   servers.map((server) => (server.port === 0 ? { ...server, port } : server));
 
-/** The host for all ports of the machine. `bind` is a single host here. */
+/** The address on which all of the server's ports listen. `bind` must already be reduced to a single address. */
 export const hostOf = ({ bind }: ServerConfig, entry: Machine['entry']): string =>
   bind ?? entry?.host ?? '127.0.0.1';
 
@@ -90,7 +90,7 @@ const hasGuards = ({ usersChange, renames = [] }: Additions): boolean =>
 /** Whether `host` is a non-loopback IP address. Host names are not resolved, and give false. */
 const isFarAddress = (host: string): boolean => /^[\d.]+$|:/.test(host) && !isLoopback(host);
 
-/** A likely mistake, because Debian's `redis.conf` binds only the loopback addresses. */
+/** The error for binding only to loopback in a cluster. It is a likely mistake, since Debian's `redis.conf` does so. */
 const unreachable = ({ host, advertise }: SlaveConfig): string =>
   `the other machines cannot reach ${advertise} with bind ${host}: add that address to bind`;
 
@@ -113,7 +113,10 @@ export function findingsOf(config: ServerConfig, { coordination, slave }: Parts)
   };
 }
 
-/** With three machines, an `OK` can outlive the loss of any one. */
+/**
+ * With three or more servers, writes need two replicas by default, so that an acknowledged write survives any one
+ * failure.
+ */
 const membersMinOf = ({ servers, replicas, minCopies }: ServerConfig): number | undefined =>
   servers.length >= COPIES && replicas !== 1 && minCopies !== 1 ? 2 : undefined;
 

@@ -10,7 +10,7 @@
 import { splitInline } from '../../redis/protocol/inline.ts';
 
 export interface Directive {
-  /** In lower case. */
+  /** The directive's name, in lower case. */
   readonly name: string;
   readonly args: readonly Buffer[];
   /** `file:line`; undefined on the command line. */
@@ -46,14 +46,17 @@ export function directivesIn(file: string, lines: readonly string[]): readonly (
 export const isText = (bytes: Buffer): boolean => Buffer.from(bytes.toString()).equals(bytes);
 
 export interface CommandWords {
-  /** The first word, unless it is a flag. */
+  /** The config file: the first argument, unless that is a flag. */
   readonly file: string | undefined;
-  /** Whether the first or the last word is `-`. */
+  /** Whether to read directives from standard input, because the first or last argument is `-`. */
   readonly readsInput: boolean;
   readonly flags: readonly (Directive | Complaint)[];
 }
 
-/** Redis takes these without a value. After any other flag, the next word is its value even if it begins with dashes. */
+/**
+ * The flags that Redis accepts without a value. After any other flag, the next argument is the flag's value, even if it
+ * begins with dashes.
+ */
 const WITHOUT_VALUE = ['save', 'sentinel', 'help', 'version'];
 
 const SHORT_FLAGS: ReadonlyMap<string, string> = new Map(

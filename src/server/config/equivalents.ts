@@ -6,7 +6,7 @@ import type { Complaint, Directive } from './directives.ts';
 
 type Directives = readonly (Directive | Complaint)[];
 
-/** The default number of partitions in a ring. */
+/** The number of partitions that `cluster-enabled yes` implies. */
 const PARTITIONS = '256';
 
 export function withEquivalents(directives: Directives): Directives {
@@ -17,15 +17,16 @@ export function withEquivalents(directives: Directives): Directives {
   const cluster = last('cluster-enabled');
   const bind = last('bind');
   const socket = last('unixsocket');
-  // Without an address, there is only the socket.
+  // `bind ""` together with a Unix socket means that clients get no TCP port.
   const isUnbound = isSo(bind, '') && bind.args.length === 1 && socket !== undefined && !isSo(socket, '');
   const dropped = isUnbound ? ['bind', 'port', 'tls-port'] : [];
   // A maximum lag of 0 disables `min-replicas-to-write`.
   const isGuardOff = isSo(last(MAX_LAG, 'min-slaves-max-lag'), '0');
-  // Use the option name that is already in use. Two names must agree, and a line from CONFIG REWRITE could break that.
+  // `min-copies` is an alias of `min-replicas`. Use the name that the file uses, because different values under the two
+  // names are an error, which a line from CONFIG REWRITE could cause.
   const option = last('min-replicas')?.name ?? 'min-copies';
-  // `min-replicas 1` also waives the two replicas that three machines require. `min-replicas-to-write 0` must not undo
-  // that.
+  // An explicit `min-replicas 1` overrides the default of two replicas in clusters of three hosts.
+  // `min-replicas-to-write 0` must not restore that default.
   const least = isSo(last(option), '1') ? 1 : 0;
   return [
     // Placed first, so that any explicit number of partitions overrides it.
@@ -41,7 +42,10 @@ export function withEquivalents(directives: Directives): Directives {
   ];
 }
 
-/** Translates `min-replicas-to-write` into `option`. Unlike Redis, Piazza also counts the owner. Both default to 0. */
+/**
+ * Translates `min-replicas-to-write N` into `option` with N + 1, since Piazza counts the master as a replica. 0, the
+ * default of both settings, becomes `least`.
+ */
 function asCopies(directive: Directive, option: string, least: number): readonly Directive[] {
   if (firstNameOf(directive.name) !== REPLICAS_TO_WRITE) return [];
   const replicas = directive.args.join(' ');

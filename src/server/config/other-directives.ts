@@ -2,8 +2,9 @@
  * The directives of Redis 7.0 to 8.8 and Valkey 9.1 that Piazza does not implement. Most make no difference here, and
  * are ignored. A directive is refused if ignoring it would make the server behave differently from what its file says.
  *
- * Invariant: no value of a directive in `passedOver` decides who may connect, or which keys and commands it may use. There is no
- * `DEBUG` and no `MODULE LOAD`, no protected setting can be changed, and every payload is checked.
+ * Invariant: no ignored directive (`passedOver`) affects who may connect, or which keys and commands a client may use.
+ * The `enable-*` and `sanitize-dump-payload` directives are safe to ignore, because Piazza has no `DEBUG` or `MODULE
+ * LOAD`, allows no change of protected settings, and validates every payload.
  */
 
 interface Refusal {

@@ -1,6 +1,6 @@
 /**
- * The directives of Redis that `piazza-server` follows and that are no options of Piazza already: how each is read, and its default.
- * Values are kept as CONFIG GET shows them. The last directive of a name counts.
+ * The parser and default of each Redis directive that `piazza-server` implements, except those that are also Piazza
+ * options. Values are kept in the form that CONFIG GET shows. If a directive is repeated, the last one wins.
  */
 import { PORT_MAX } from '../../common/address.ts';
 import { STRING_BYTES_MAX } from '../../redis/commands/limits.ts';

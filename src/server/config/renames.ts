@@ -4,7 +4,7 @@
 import { REAL_NAMES, type Renames } from '../../redis/commands/command-names.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 
-/** A new name is a secret, so no complaint quotes it. */
+/** Applies the lines in order. Error messages never quote a command's new name, which is a secret. */
 export function renamesOf(lines: readonly Directive[]): Renames | Complaint {
   let names = REAL_NAMES;
   for (const line of lines) {

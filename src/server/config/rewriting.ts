@@ -1,8 +1,8 @@
 /**
- * What CONFIG REWRITE makes of a `redis.conf`. It changes only the lines of settings whose values differ from those in force.
- * Comments, other directives and the ends of lines stay as they are.
+ * Computes the new text of a `redis.conf` for CONFIG REWRITE. Only the lines of settings that differ from the running
+ * values are changed. Comments, other directives and line endings are preserved.
  *
- * Strings have one character per byte. The value of `user` is the lines of all users.
+ * Strings are latin1 (one character per byte). The value of the setting `user` holds the ACL lines of all users.
  */
 import { quoted } from '../../common/text/quoted.ts';
 import { REQUIREPASS } from '../../redis/session/config/known-passwords.ts';
@@ -111,7 +111,7 @@ function linesFor([name, value]: Named, hasIncludes: boolean): readonly string[]
     return value.split('\n').map((line) => `${USER} ${wordsOf(shownLine(line).slice(USER.length + 1))}`);
   if (name === OUTPUT_LIMITS) return (value.match(/\w+ \d+ \d+ \d+/g) ?? []).map((one) => `${name} ${one}`);
   const line = `${name} ${LISTS.includes(name) ? wordsOf(value) : argumentOf(value)}`;
-  // Lines for `save` add up, also with those of an included file.
+  // `save` lines are cumulative, so `save ""` first clears any save points from an included file.
   return name === 'save' && hasIncludes && value !== '' ? ['save ""', line] : [line];
 }
 

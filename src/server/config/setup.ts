@@ -30,7 +30,10 @@ export interface Additions {
 }
 
 export interface Setup {
-  /** `port` is the port that servers use, and the base of the other ports. It is `tls-port` if plain TCP is off. */
+  /**
+   * Piazza's options. `port` is the port that other servers connect to, and from which the other ports are derived. It
+   * equals `tls-port` if plain TCP is off.
+   */
   readonly config: ServerConfig & Additions;
   /** Redis' settings, with absolute paths. */
   readonly redis: RedisSettings;
@@ -145,8 +148,8 @@ const warningsOf = (
 ];
 
 /**
- * Without a `save` line, Redis' default save points refresh an existing dump but do not create one: the store has all
- * data, and may be large.
+ * Disables dumps if there is neither a `save` line nor existing Redis data files. Redis' default save points thus keep
+ * an existing dump fresh, but never create one: the store already persists all data, and a dump may be large.
  */
 export const withSavePoints = (setup: Setup, hasFiles: boolean): Setup =>
   setup.hasSaveLine || hasFiles ? setup : { ...setup, redis: { ...setup.redis, save: '' } };

@@ -1,12 +1,12 @@
 /**
- * Sorts directives by what becomes of them. Each is exactly one of these:
+ * Classifies config directives. Each falls into exactly one of these groups:
  *
  *     an option of Piazza     port, bind, dir, servers …           `common/config/resolve.ts` checks its value
  *     a setting of Redis      unixsocket, requirepass, user …      `redis-settings.ts`
- *     passed over             hz, io-threads …                     `other-directives.ts`
+ *     ignored                 hz, io-threads …                     `other-directives.ts`
  *     a complaint             replicaof, an unknown name, a wrong value
  *
- * Invariant: no complaint has the value of a password, or a word that could be one.
+ * Invariant: no error message ("complaint") quotes a password, or any text that could be one.
  */
 import { nearest } from '../../common/config/nearest.ts';
 import type { FoundValue } from '../../common/config/resolve.ts';
@@ -24,7 +24,10 @@ import { isRedisName, readerOf, type RedisName, redisNames } from './redis-setti
 import { levelOf } from '../../redis/session/config/loglevel.ts';
 
 export interface Sorted {
-  /** Piazza's options, from the command line and from files. The environment ranks between them. */
+  /**
+   * Piazza's options from the command line (`flags`) and from files (`lines`). They are kept apart because environment
+   * variables override files, but not flags.
+   */
   readonly flags: Record<string, string | readonly string[]>;
   readonly lines: Map<string, FoundValue>;
   readonly redis: Map<RedisName, { readonly value: string; readonly from: Directive }>;
@@ -157,7 +160,7 @@ const withoutClassesOfRedis8 = (sorted: Sorted, classes: string): string =>
     return '';
   });
 
-/** `save` lines add up, and an empty one takes back those before it. */
+/** Merges a `save` line with the earlier ones. Save points are cumulative, and `save ""` clears them. */
 function withEarlierPoints(sorted: Sorted, directive: Directive): Directive {
   const points = valueOf(directive);
   const all = points === '' ? '' : `${sorted.redis.get('save')?.value ?? ''} ${points}`;
@@ -176,7 +179,10 @@ function takeOther(sorted: Sorted, directive: Directive): Complaint | undefined 
   return undefined;
 }
 
-/** An unknown name from a file is not quoted: it may be a password that an editor wrapped, or have one joined to it. */
+/**
+ * The error for an unknown directive. A name from a file is not quoted: it may be a password that an editor wrapped
+ * onto its own line, or may have a password attached to it.
+ */
 function unknown({ name, line }: Directive): Complaint {
   const near = nearest(/^[\w-]*/.exec(name)?.[0] ?? '', known);
   const dashes = line === undefined ? '--' : '';

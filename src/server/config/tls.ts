@@ -39,7 +39,10 @@ export function tlsOf(
   };
 }
 
-/** As in Redis, certificates are demanded unless `tls-auth-clients` says otherwise: `optional` lets in whoever has none. */
+/**
+ * The CA file for client certificates, if clients need one. As in Redis, they do by default. `tls-auth-clients
+ * optional` is treated like `no`, since it admits clients without a certificate.
+ */
 function clientCaOf({ redis, config }: Given): string | undefined {
   const isDemanded = hasTls(redis, config) && redis['tls-auth-clients'] === 'yes';
   return (isDemanded && redis['tls-ca-cert-file']) || config.tlsClientCa;
@@ -97,7 +100,7 @@ function linkComplaints(given: Given): readonly Complaint[] {
   );
 }
 
-/** The line of this name, if it says yes. */
+/** The directive with this name, if it is explicitly set to `yes`. */
 function demandOf({ sorted }: Given, name: RedisName): Directive | undefined {
   const line = sorted.redis.get(name);
   return line?.value === 'yes' ? line.from : undefined;

@@ -1,4 +1,7 @@
-/** The users that `requirepass` and the `user` lines of a configuration make. As in Redis, `user default` wins over `requirepass`. */
+/**
+ * Builds the ACL users from a config file's `requirepass` and `user` lines. As in Redis, `user default` overrides
+ * `requirepass`.
+ */
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { declaredLinesOf } from '../../redis/users/declared-lines.ts';
 import { changedByAll, firstRulesOf, hasSpace, type Reading, WrongWord } from '../../redis/users/rules.ts';
@@ -51,7 +54,9 @@ function userLinesOf(
 
 const letsEverybodyIn = ({ name, isOn, isOpen }: User): boolean => name === DEFAULT_USER && isOn && isOpen;
 
-/** An invalid rule may be a password without its `>`, so the error gives only its position. */
+/**
+ * Parses a `user` line. An error names only a bad rule's position, since the rule may be a password without its `>`.
+ */
 function userOf({ args }: Directive, reading: Reading): User | string {
   const [name, ...words] = args.map((word) => word.toString('latin1'));
   if (name === undefined || name === '' || hasSpace(name)) return 'needs a name without blanks';

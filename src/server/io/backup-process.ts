@@ -8,7 +8,7 @@ import { messageOf } from '../../common/util/thrown.ts';
 import type { BackupOrder } from '../../gateway/io/backup-child.ts';
 import { OwnClient } from './own-client.ts';
 
-/** How long it may take to close the snapshots when nobody wants the backup any more. */
+/** How long a cancelled backup may take to close its snapshots, before the process exits anyway. */
 const CLOSING_MS = 2_000;
 
 const stopping = new AbortController();

@@ -1,4 +1,4 @@
-/** The addresses that `bind` names, as far as this machine has them. */
+/** Determines which of the addresses in the `bind` directive exist on this host. */
 import { createServer } from 'node:net';
 import { promisify } from 'node:util';
 
@@ -10,7 +10,7 @@ import { hostForServers } from '../bound-host.ts';
 import type { Setup } from '../config/setup.ts';
 import { bindPort } from '../../common/io/ports.ts';
 
-/** As in Redis, an address of IPv6 takes no connections by IPv4. */
+/** Translates the wildcards of `bind`. As in Redis, the IPv6 wildcard accepts no IPv4 connections. */
 const HOSTS: Readonly<Record<string, string>> = { '*': '0.0.0.0', '::': ANY_IPV6_HOST };
 
 const MISSING = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EPROTONOSUPPORT', 'ENOTFOUND'];
@@ -26,7 +26,7 @@ export function bindOf({ config }: Setup): readonly Wanted[] {
   const { bind, servers, port, tlsRules } = config;
   if (tlsRules.isForServersOnly === true) return [wantedOf('127.0.0.1')];
   if (bind === undefined && servers.length > 0) return [];
-  // A port that the system chooses at one address may be taken at another.
+  // With port 0, default to one address only: the port that the system picks there may be in use at another address.
   return (bind ?? (port === 0 ? '127.0.0.1' : '127.0.0.1 -::1')).split(/[\s,]+/).map(wantedOf);
 }
 
@@ -48,7 +48,7 @@ export async function hostsOf(setup: Setup): Promise<readonly string[]> {
   return own === undefined ? bind : [own, ...bind.filter((host) => host !== own)];
 }
 
-/** Rejects with a message for the user. */
+/** Keeps the addresses that this host has. Rejects with a user-facing message if a required address is missing. */
 export async function presentHostsOf(wanted: readonly Wanted[]): Promise<readonly string[]> {
   const hosts = [...new Set((await Promise.all(wanted.map(presentOf))).flat())];
   const words = wanted.map(({ word }) => word);

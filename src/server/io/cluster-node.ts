@@ -8,7 +8,7 @@ import { resolve } from 'node:path';
 import { codeOf } from '../../common/util/thrown.ts';
 import type { Setup } from '../config/setup.ts';
 
-/** Throws with a message for the user if the Redis that had this directory knew other nodes. */
+/** Throws a user-facing error if the directory's `nodes.conf` describes a Redis Cluster of several nodes. */
 export function refuseNodeOfSeveral({ config, redis, workDir }: Setup): void {
   if (redis['cluster-enabled'] === 'no' || config.servers.length > 0) return;
   const file = resolve(workDir, redis['cluster-config-file']);

@@ -1,4 +1,7 @@
-/** The coordination server of `piazza-server`, as the main thread sees it. If its thread ends, the process does. */
+/**
+ * The main thread's proxy for the coordination server, which `piazza-server` runs in a worker thread. If that thread
+ * ends, the process exits.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { Worker } from 'node:worker_threads';
 

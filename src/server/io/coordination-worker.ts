@@ -1,6 +1,6 @@
 /**
- * The thread in which `piazza-server` runs its coordination server. A long command keeps the main thread busy for seconds, and
- * the cluster must be led meanwhile.
+ * The worker thread in which `piazza-server` runs its coordination server. It needs its own thread because a long
+ * command can block the main thread for seconds, and the cluster's leader must keep working meanwhile.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 
@@ -23,10 +23,15 @@ import { withQuietStart } from './quiet-start.ts';
 import type { Call, FromThread, SharedTuning, ThreadData, ToThread } from './thread-messages.ts';
 import { watchLateness } from '../../common/clocks/io/thread-lateness.ts';
 
-/** How old the facts that the main thread has may be. Nothing depends on them but INFO and how long a client waits for an error. */
+/**
+ * How often changed `ClusterFacts` are sent to the main thread. A delay affects only INFO, and how long a client waits
+ * for an error.
+ */
 const FACTS_EVERY_MS = 250;
 
-/** If a long command keeps the main thread busy, the metrics come without its figures. */
+/**
+ * How long a metrics scrape waits for the main thread. If that thread is blocked for longer, its metrics are omitted.
+ */
 const MEASURE_MS_MAX = 2_000;
 
 const { config, beside } = workerData as ThreadData; // Passed in by `coordination-thread.ts`.
@@ -41,7 +46,8 @@ function fail(line: string): never {
 const ending: Ending = { end: fail, fail, restart: fail };
 
 /**
- * The pending request for the main thread's metrics. The answer is current when sent, so all waiters share one request.
+ * The pending request for the main thread's metrics. Concurrent scrapes can share it, since the metrics are read only
+ * when the main thread replies.
  */
 let measuring: Promise<OwnFigures | undefined> | undefined;
 let onMeasured: (figures: OwnFigures | undefined) => void = () => undefined;

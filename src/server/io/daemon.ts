@@ -12,7 +12,7 @@ import { say } from '../../common/io/process.ts';
 
 const VARIABLE = 'PIAZZA_IS_DAEMON';
 
-/** What marks a process as the daemon. */
+/** The environment variable that marks a process as the daemon. */
 export const DAEMON_ENV = { [VARIABLE]: '1' };
 
 /**

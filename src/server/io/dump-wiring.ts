@@ -1,4 +1,4 @@
-/** Connects the loading and the saving of dumps to the parts of a machine that have just started. */
+/** Wires the loading and saving of RDB dumps to a `piazza-server`'s newly started slave and coordination server. */
 import { dialHost } from '../../common/address.ts';
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import { secretIn } from '../../common/io/cluster-secret.ts';
@@ -17,7 +17,7 @@ interface Started extends Pick<Loading, 'home' | 'files' | 'machines' | 'signal'
   readonly saves: Saves;
 }
 
-/** To be called before the first command of a client is read. */
+/** Makes clients get LOADING while a dump is pending. Call this before the first client command is read. */
 export function keepClientsOut(started: Started): void {
   const { slave, coordination, files, saves } = started;
   const { dataset } = slave.clients;
@@ -52,9 +52,9 @@ export async function untilLoaded(started: Started): Promise<void> {
 }
 
 /**
- * Records that the cluster loads no more dumps. Otherwise a machine that lost its folder would mistake its own dump for
- * a Redis dump, and load it if the cluster happened to be empty (S3). If the request is refused, the next dump repeats
- * it.
+ * Records in the cluster that no dump may be loaded any more; called when this server writes a dump. Otherwise a server
+ * that lost its data folder would mistake its own dump for one from Redis, and load it if the cluster happened to be
+ * empty (S3). A refused request is repeated with the next dump.
  */
 async function endLoading({ config, slave, coordination, machines, log }: Started): Promise<void> {
   if (machines === 1 || slave.clients.dataset.dump !== undefined) return;

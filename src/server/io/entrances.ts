@@ -7,7 +7,7 @@ import { messageOf } from '../../common/util/thrown.ts';
 import type { RespServer } from '../../redis/protocol/io/server.ts';
 import type { Setup } from '../config/setup.ts';
 
-/** The server already listens on the first of `hosts`. Rejects with a message for the user. */
+/** Opens the listeners. `server` must already be listening on `hosts[0]`. Rejects with a user-facing message. */
 export async function openEntrances(
   server: RespServer,
   hosts: readonly string[],

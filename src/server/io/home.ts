@@ -1,11 +1,11 @@
 /**
- * The folder of a machine, `piazza-server` in `--dir`:
+ * A server's data folder, `piazza-server` in `--dir`:
  *
- *     id              the name of its slave, which stays when the machine gets another name or address
- *     joined          its entry in `--servers`, and the host on which it joined under that (`../joining.ts`)
- *     secret          only without `--servers` and `--secret-file`: keeps strangers from the ports between its parts
- *     saved           which dumps are its own (`../saving/io/saved-files.ts`)
- *     loaded          a checksum of the append-only files that it began with (`../loading/io/later-files.ts`)
+ *     id              the slave's id, which survives a change of host name or address
+ *     joined          the server's entry in `--servers`, and the host on which it joined (`../joining.ts`)
+ *     secret          only without `--servers` and `--secret-file`: a generated secret for the internal ports
+ *     saved           which dumps this server has written (`../saving/io/saved-files.ts`)
+ *     loaded          a checksum of the append-only files that were loaded (`../loading/io/later-files.ts`)
  *     rewritten       the version of the last CONFIG REWRITE (`../config/io/config-file.ts`)
  *     coordination/   slave/
  */
@@ -36,7 +36,7 @@ export function settle(config: ServerConfig, entry: Address | undefined): Machin
     const own = entry ?? { host: hostname(), port: config.port };
     const name = (): string => uniqueNameOf(own, serversOf(config));
     const found = kept(join(home, 'id'), name);
-    // The slave's store also holds the id, and a wrong id is later corrected from there.
+    // Regenerate an invalid id. If the result is wrong, it is later corrected from the copy in the slave's store.
     const id = isName(found) ? found : keep(join(home, 'id'), name());
     if (entry !== undefined || config.secretFile !== undefined)
       return { id, home, entry, secretFile: config.secretFile };
@@ -79,7 +79,7 @@ export function keepJoining(config: ServerConfig, joining: Joining, log: Log): v
 /** Rewrites an `id` file that was damaged or lost. */
 export const correctId = (home: string, id: string): void => void keep(join(home, 'id'), id);
 
-/** Appends a hash if truncated host names collide, as the pod names of a StatefulSet can. */
+/** Derives a slave id from an address. Appends a hash if truncated host names collide, as StatefulSet pod names can. */
 function uniqueNameOf(own: Address, servers: readonly Address[]): string {
   const name = nameOf(own);
   if (!servers.some((other) => other.host !== own.host && nameOf(other) === name)) return name;

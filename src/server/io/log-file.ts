@@ -1,6 +1,6 @@
 /**
- * The log of `piazza-server`, for each of its threads. As in Redis, a `logfile` is opened anew for each line. So logrotate need
- * only rename it, and lines of both threads do not mix.
+ * The logger of `piazza-server`, used by both of its threads. As in Redis, the `logfile` is reopened for each line. So
+ * logrotate only needs to rename the file, and lines from the two threads are never interleaved.
  */
 import { appendFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -17,8 +17,8 @@ export interface LogSettings {
 }
 
 /**
- * A new file is not world-readable, since it has user and client names and script output. An existing file keeps its
- * mode.
+ * Appends to the log file. A new file is not world-readable, since it will contain user names, client names and script
+ * output. An existing file keeps its mode.
  */
 const append = (file: string, text: string): void => appendFileSync(file, text, { mode: 0o640 });
 

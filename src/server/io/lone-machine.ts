@@ -1,6 +1,7 @@
 /**
- * A machine that has run alone joins others when it is started with `--servers`. Until then they cannot reach its coordination
- * server. If a new machine were first in the list, it would begin a second, empty cluster meanwhile (J12).
+ * Guards the step from a single server to a cluster. Until the existing server is restarted with `--servers`, the new
+ * servers cannot reach its coordination port. If a new server came first in `--servers`, it would meanwhile bootstrap a
+ * second, empty cluster (J12).
  */
 import { existsSync } from 'node:fs';
 
@@ -12,7 +13,9 @@ import { DISTANCES, serversOf } from '../parts.ts';
 /** A machine that does not answer within this time counts as down. */
 const PROBE_MS = 500;
 
-/** Rejects with a message for the user if this machine would found a cluster beside one that runs alone. */
+/**
+ * Rejects with a user-facing message if this server would bootstrap a cluster while a listed server runs standalone.
+ */
 export async function refuseSecondCluster(
   config: ServerConfig,
   { entry, journalDir }: { readonly entry: Address | undefined; readonly journalDir: string },
@@ -30,8 +33,8 @@ export async function refuseSecondCluster(
 }
 
 /**
- * A machine with `--servers` opens its coordination port before its read port. So if only the latter is open, it runs
- * alone.
+ * Whether the server at this address runs without `--servers`. With that option, it opens its coordination port before
+ * its read port. So an open read port with a closed coordination port means that it runs standalone.
  */
 const runsAlone = async ({ host, port }: Address): Promise<boolean> =>
   (await probePort(host, port + DISTANCES.reads, PROBE_MS)) === 'open' &&

@@ -1,7 +1,8 @@
 /**
- * One machine of a cluster: a slave in the main thread, and a coordination server in another one.
+ * Starts one `piazza-server` (a "machine" of the cluster): a slave in the main thread, and a coordination server in a
+ * worker thread.
  *
- *     clients ─► the slave's port ─► gateway ─┬─ this machine owns the key ─► the slave's machine
+ *     clients ─► the slave's port ─► gateway ─┬─ this machine owns the key ─► the local slave
  *                                             ├─ another one does ──────────► its slave
  *                                             └─ PIAZZA …, users, functions ─► the coordination thread
  */
@@ -59,7 +60,8 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
   const [bind, ...otherHosts] = hosts;
   const config = { ...setup.config, bind };
   const home = homeOf(config);
-  // A Redis that still holds the port may be writing its dump, which would then be missed or look older than the store.
+  // Check the port before looking for dumps. A Redis that still holds the port may be writing its final dump, which
+  // would be missed, or look older than our store.
   await refuseTakenPort(hostOf(config, entry), config.port);
   const found = await findRedisFiles(setup, home);
   const machine = settle(config, entry);

@@ -18,7 +18,7 @@ import { processWorld } from '../../transfer/process-world.ts';
 import { Restore, type RestoreOptions } from '../../transfer/restore.ts';
 import { openDumpSink } from '../saving/io/dump-sink.ts';
 
-/** Generous, because the dump may keep the disk busy, and no user is waiting. */
+/** The command timeout. It is generous, because the dump may keep the disk busy, and no user is waiting. */
 const TIMEOUT_MS = 60_000;
 const AGAIN_MS = 200;
 
@@ -103,9 +103,9 @@ export class OwnClient {
     return this.#run(async (context) => (await backUp(context, '-', WITHOUT_USERS)).lacks.length === 0);
   }
 
-  /** Rejects unless the file is whole, and on disk. */
+  /** Writes a dump to the file. Resolves only if the file is complete and durable. */
   async save(file: DumpFile): Promise<void> {
-    // A dump begins anew if a partition changes its owner.
+    // Remove any partial file, since the dump restarts if a partition changes owner.
     const openSink: World['openSink'] = () => rm(file.path, { force: true }).then(() => openDumpSink(file));
     const options = { ...WITHOUT_USERS, family: file.family };
     await this.withContext((context) => saveDump(context, file.path, options), { openSink });

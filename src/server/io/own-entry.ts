@@ -43,7 +43,7 @@ export async function ownEntryOf(config: ServerConfig): Promise<Address | undefi
   const signs: readonly ((host: string) => boolean | Promise<boolean>)[] = [
     (host) => host === advertise,
     (host) => host === bind,
-    // The directory is where it was, but from an earlier release, or its host was renamed.
+    // The directory has not moved, but lacks a valid record: an earlier release wrote it, or the host was renamed.
     hasStayed,
     (host) => bind !== undefined && hasAny(bound)(host),
     isHostname,
@@ -53,7 +53,7 @@ export async function ownEntryOf(config: ServerConfig): Promise<Address | undefi
     const fits = await Promise.all(candidates.map(async ({ host }) => isOurs(host)));
     const [own, ...others] = candidates.filter((_, at) => fits[at]);
     if (own === undefined || others.length > 0) continue;
-    // No link would note this machine's own address for the next start.
+    // Cache this host's own address for the next start. Other addresses are cached when a connection reaches them.
     const address = names.keptOf(own.host).find((one) => local.includes(one));
     if (address !== undefined) names.noteReached(own.host, address);
     return own;

@@ -1,6 +1,6 @@
 /**
- * Finds this machine's entry in `--servers` and its listening hosts: from its record if still valid (`../joining.ts`),
- * or else by DNS.
+ * Finds this host's entry in `--servers`, and the addresses to listen on. Uses the record from an earlier start if that
+ * is still valid (`../joining.ts`), and DNS otherwise.
  */
 import { hostname, networkInterfaces } from 'node:os';
 
@@ -17,14 +17,15 @@ interface Found {
   /** This machine's entry, or undefined without `--servers`. */
   readonly entry: Address | undefined;
   /**
-   * The hosts to listen on. The first gets all ports, the others only client ports. If empty, the entry's host is used.
+   * The addresses to listen on. All ports are bound on the first address, and only client ports on the others. If the
+   * list is empty, the host of `entry` is used.
    */
   readonly hosts: readonly string[];
-  /** To be called when the cluster has accepted this machine. An entry that it refuses is never recorded. */
+  /** Records the entry for later starts. Call this only once the cluster has accepted this server. */
   readonly onJoined: () => void;
 }
 
-/** Rejects with a message for the user. */
+/** Rejects with a user-facing message if the entry or the addresses cannot be determined. */
 export async function findPlace(setup: Setup, log: Log): Promise<Found> {
   const here = situationOf(setup);
   const joining = keptJoining(setup.config, log);

@@ -1,4 +1,7 @@
-/** Tells the image's health check (`deploy/probe.js`) where the HTTP port is, since only the server has read its configuration. */
+/**
+ * Writes the HTTP address to a file for the container's health check (`deploy/probe.js`), which does not parse the
+ * server's config.
+ */
 import { writeFileSync } from 'node:fs';
 
 import { dialHost } from '../../common/address.ts';

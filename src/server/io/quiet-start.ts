@@ -1,4 +1,7 @@
-/** On a single machine, the lines about how its two parts find each other tell a user nothing, so they get the level `debug`. */
+/**
+ * Demotes routine startup messages to the level `debug`. With a single server, users do not care how its slave and its
+ * coordination server find each other.
+ */
 import type { Log } from '../../common/io/log.ts';
 
 const ROUTINE = [
@@ -12,7 +15,7 @@ const ROUTINE = [
   /failing over to the remaining replicas/,
 ];
 
-/** Once the cluster has been healthy, the same lines mean trouble, and keep their level. */
+/** Wraps a log. The demotion ends when the cluster is first healthy, since the same messages then indicate trouble. */
 export function withQuietStart(log: Log): Log {
   let isStarting = true;
   return {

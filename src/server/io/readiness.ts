@@ -1,4 +1,4 @@
-/** The lines that programs wait for when they have started a Redis, where and as Redis logs them. */
+/** Prints Redis' "Ready to accept connections" line, in Redis' format, because tools that launch Redis wait for it. */
 import { isatty } from 'node:tty';
 
 import { type Log, oneLine } from '../../common/io/log.ts';
@@ -6,7 +6,7 @@ import { say } from '../../common/io/process.ts';
 import type { Setup } from '../config/setup.ts';
 import { isDaemonWanted } from './service.ts';
 
-/** To be called when commands are served. As in Redis, it is a notice, and comes once for each kind of listener. */
+/** Call this once commands are served. As in Redis, one line is logged per kind of listener, at the level `notice`. */
 export function announceReadiness({ config, redis, isPlainOff }: Setup, log: Log): void {
   const kinds = [!isPlainOff && 'tcp', redis.unixsocket !== '' && 'unix', redis['tls-port'] !== '0' && 'tls'];
   const isPrinted = ['debug', 'info'].includes(config.logLevel) && !isDaemonWanted(redis);

@@ -1,4 +1,4 @@
-/** What a service manager hears of this process: its `pidfile`, and with `supervised`, when it is ready and when it stops. */
+/** Integration with service managers: writes the `pidfile` and, with `supervised`, signals readiness and shutdown. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 
@@ -52,7 +52,7 @@ export class Service {
     if (file === undefined) return;
     const text = `${process.pid}\n`;
     if (!this.#attempt(`write the pidfile ${file}`, () => writeFileSync(file, text))) return;
-    // Before the handler that ends the process.
+    // Prepended, because an exit handler that was registered earlier terminates the process at once.
     process.prependListener('exit', () =>
       this.#attempt(`remove the pidfile ${file}`, () => removeIf(file, text)),
     );
@@ -102,7 +102,10 @@ const AF_UNIX = 1;
 const SOCK_DGRAM = 2;
 const MSG_DONTWAIT = 0x40;
 
-/** Node has no datagrams for Unix sockets. See sd_notify(3): an address that begins with `@` is in the abstract namespace. */
+/**
+ * Sends a datagram to a Unix socket by native calls, since Node cannot. A path that begins with `@` is in the abstract
+ * namespace (sd_notify(3)).
+ */
 function sendDatagram(koffi: Koffi, path: string, text: string): void {
   const library = koffi.load('');
   const find = (definition: string): Call => library.func(definition) as Call; // Typed by the C declaration.

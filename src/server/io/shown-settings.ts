@@ -54,7 +54,7 @@ export function applySettings(
       `maxclients is ${allowed} instead of ${maxclients}, because this process may not open more files: raise ulimit -n, or LimitNOFILE=`,
     );
   server.closeIdleAfter(Number(timeout) * 1_000);
-  // Settings without effect are shown as they were given, as after CONFIG SET.
+  // CONFIG GET shows ignored settings with their configured values, as it does after a CONFIG SET.
   settings.startWith([...[...passedOver].filter(([name]) => isIdle(firstNameOf(name))), ...setup.tuned]);
   const limitBulks = (bytes: string): void => {
     server.limitBulks(Number(bytes));
@@ -70,7 +70,7 @@ export function applySettings(
       ['port', `${isPlainOff ? 0 : server.port}`],
       ['host', config.bind ?? host],
       ['dir', dir],
-      // Every write is on disk, also if no line asks for that.
+      // Report `yes` by default, since Piazza always logs every write to disk.
       ['appendonly', redis.appendonly || 'yes'],
       ['protected-mode', config.protectedMode],
       [REPLICAS_TO_WRITE, replicasToWriteIn(setup)],
@@ -91,7 +91,7 @@ export function applySettings(
   settings.filePath = file?.path ?? '';
   if (file === undefined) return;
   const conf = new RedisConf(file, { setup, home, settings, accounts, coordination, log });
-  // A machine that has missed the rewrite may know only the hash of this password.
+  // Share the password: another server that missed the last CONFIG REWRITE may know only its hash.
   if (conf.last.version > 0) settings.notePassword(redis.requirepass);
   settings.noteRewritten(conf.last.values);
   settings.rewrites.attach(conf);

@@ -1,11 +1,13 @@
 /**
- * Stops the two parts of a machine, in the order that costs the cluster least (protocol F8).
+ * Stops a `piazza-server`'s slave and coordination server, in the order that disturbs the cluster least (protocol F8).
+ * The order depends on whether the other servers can continue without this one:
  *
  *     the others can go on    the slave steps down ─► clients are closed ─► the slave ─► the coordination server
  *     they cannot                                     clients are closed ─► the coordination server ─► the slave
  *
  * In the second case the coordination server stops first, so that it cannot remove this slave from its partitions.
- * Otherwise the newest data would be on one machine only, and the other two could not continue if they came back first.
+ * Otherwise, in a cluster of three, only the last server to stop would have the newest data, and the other two could
+ * not continue if they were restarted first.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -37,7 +39,10 @@ export async function stopMachine(machine: Stopped, why: string): Promise<void> 
   if (!hasSteppedDown) await slave.close();
 }
 
-/** Other machines may be stopping, too. So the majority is checked until the end. */
+/**
+ * Hands the slave's partitions over to other servers. Keeps checking that they still have a quorum without this server,
+ * since they may be stopping too.
+ */
 async function stepDown({ coordination, slave, boundMs, log }: Stopped): Promise<void> {
   if (boundMs === 0 || !(await coordination.isDispensable())) return;
   slave.stepDown();

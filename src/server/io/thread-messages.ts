@@ -22,11 +22,11 @@ export interface SharedTuning {
   readonly replicasToWrite: number | undefined;
 }
 
-/** Bytes travel as latin1. */
+/** A call from the main thread to the coordination thread. Binary data is passed as latin1 strings. */
 export type Call =
   | { readonly kind: 'admin'; readonly words: readonly string[]; readonly by: string }
   | { readonly kind: 'users'; readonly request: UsersRequest; readonly by: string }
-  /** The users that the configuration declares after CONFIG REWRITE. */
+  /** The ACL users that the config file declares after CONFIG REWRITE. */
   | { readonly kind: 'rewritten'; readonly users: DeclaredUsers }
   | { readonly kind: 'rewrite-step'; readonly step: RewriteStep }
   /** The settings after CONFIG SET. */
@@ -55,11 +55,11 @@ export type FromThread =
       readonly dump: DumpLoad | undefined;
     }
   | { readonly kind: 'facts'; readonly facts: ClusterFacts }
-  /** Somebody scrapes the metrics. */
+  /** Asks the main thread for its metrics, for a scrape of /metrics. */
   | { readonly kind: 'measure' }
-  /** The HTTP port has refused a visitor: for ACL LOG. */
+  /** An entry for ACL LOG, about a request that the HTTP port has refused. */
   | { readonly kind: 'refused'; readonly entry: Refused }
-  /** A reply in RESP, or why a change was refused. */
+  /** The result of call `number`: a RESP-encoded reply, or the reason why a change was refused. */
   | { readonly kind: 'answer'; readonly number: number; readonly text: string | undefined }
   /** The coordination server cannot start or continue. `line` tells the user what to do. */
   | { readonly kind: 'failed'; readonly line: string };

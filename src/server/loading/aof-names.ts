@@ -1,4 +1,4 @@
-/** The names of an append-only file with several parts, as Redis 7 gives them. */
+/** The file names of a multi-part append-only file (AOF), as Redis 7 writes them. */
 
 const ENDING = /^(|\.\d+\.(base|incr)\.(rdb|aof))$/;
 

@@ -1,6 +1,6 @@
 /**
- * Decides a machine's next step while a new cluster chooses whose Redis files to load (protocol S3). Reading and
- * loading the files happens elsewhere.
+ * Decides a server's next step while a new cluster chooses which host's Redis data files to load (protocol S3). Each
+ * server describes its files to the cluster in an "offer". Reading and loading the files happens elsewhere.
  */
 import {
   type Age,
@@ -14,14 +14,14 @@ import {
 } from '../../common/dump-load.ts';
 import { bytesText, durationText } from '../../common/text/amounts.ts';
 
-/** Machines that are started together have made their offers within this time. */
+/** How long to wait quietly for offers. Servers that are started together all make theirs within this time. */
 export const START_MS = 3_000;
 
 export type Choice =
   | { readonly kind: 'load' }
   /** Another machine is loading, or loading is over. */
   | { readonly kind: 'leave' }
-  /** `why`: for the log, if somebody may have to act. */
+  /** Keep waiting. `why` is a log message, set if the operator may have to act. */
   | { readonly kind: 'wait'; readonly why?: string };
 
 interface Chooser {
@@ -81,7 +81,7 @@ const asking = (doubt: string, offers: readonly Offer[]): Choice => ({
     'To choose, restart one machine with --load-from NAME, usually with the name of the last master',
 });
 
-/** What an operator needs to know of the machines to choose. */
+/** Describes each host's files, so that an operator can choose among them. */
 export function offersText(offers: readonly Offer[]): string {
   const latest = Math.max(...offers.map(({ age }) => age?.savedAt ?? 0));
   return offers.map((offer) => offerText(offer, latest)).join('; ');
@@ -99,7 +99,10 @@ function offerText({ by, age }: Offer, latest: number): string {
   return `${by} has ${isRewritten === true ? 'append-only files' : 'a dump'} (${facts.join(', ')})`;
 }
 
-/** Whether a machine may join without its files: a proof or the operator must say that they are not needed. */
+/**
+ * Whether a server may join although its own files were not loaded. They must provably hold nothing newer, or the
+ * operator must have chosen other files.
+ */
 export function mayJoin(load: DumpLoad | undefined, own: Offer & { readonly age: Age }): boolean {
   const loaded = loadedOfferOf(load);
   if (loaded?.age === undefined) return isEmpty(own.age) && own.age.history === undefined;
@@ -107,7 +110,7 @@ export function mayJoin(load: DumpLoad | undefined, own: Offer & { readonly age:
   return isAsNew(loaded.age, own.age) || wasConsidered(load?.offers ?? [], own);
 }
 
-/** Whether these very files were on offer when the cluster decided. */
+/** Whether the cluster had an offer for exactly these files when it made its choice. */
 const wasConsidered = (offers: readonly Offer[], own: Offer & { readonly age: Age }): boolean =>
   offers.some(
     ({ by, age }) =>

@@ -1,7 +1,9 @@
 /**
- * Turns what append-only files have into steps for the cluster. The same code checks the files before anything is written.
+ * Translates the commands of append-only files into writes for the cluster. The same code is first run as a dry run, to
+ * validate the files.
  *
- * Nobody sees the data before all of it is there, so a transaction needs no brackets. As in Redis, no key expires meanwhile.
+ * MULTI and EXEC are dropped, since no client sees the data until all of it is loaded. As in Redis, no key expires
+ * during the load.
  */
 import { ApplyError, nameText } from '../../transfer/apply/apply-error.ts';
 import { decided, PASSED_OVER } from '../../transfer/apply/decided.ts';
@@ -44,7 +46,7 @@ const nameIn = (word = EMPTY): string => word.toString('latin1', 0, NAME_BYTES_M
 export class Replay {
   readonly #options: ReplayOptions;
   readonly #routing: Routing;
-  /** Before version 5, Redis logs scripts instead of their effects. */
+  /** Script texts by SHA-1, to replay EVALSHA. Before version 5, Redis logs script calls instead of their effects. */
   readonly #scripts = new Map<string, Buffer>();
   #scriptBytes = 0;
   #database = 0;
@@ -121,7 +123,7 @@ export class Replay {
   #remember(text: Buffer): void {
     const sha = this.#options.sha1(text);
     if (this.#scripts.has(sha) || this.#scriptBytes + text.length > SCRIPT_BYTES_MAX) return;
-    // A copy, which keeps no chunk of the file in memory.
+    // Copy the text, so that it does not keep a whole chunk of the file in memory.
     this.#scripts.set(sha, Buffer.from(text));
     this.#scriptBytes += text.length + sha.length;
   }

@@ -4,7 +4,7 @@ import { serverSettings } from '../../common/config/server-settings.ts';
 import type { Setup } from '../config/setup.ts';
 import { DISTANCES } from '../parts.ts';
 
-/** The machines take the nine ports above `--port`, and the nine that are 10,000 higher. */
+/** The highest `--port` for `--local`, whose servers use the nine ports above it, and nine more 10,000 higher. */
 const HIGHEST_PORT = PORT_MAX - DISTANCES.coordination - 9;
 
 export function localComplaints(setup: Setup, hasFile: boolean): readonly string[] {

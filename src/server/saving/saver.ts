@@ -8,7 +8,7 @@
  * Invariants
  *   1. One job runs at a time, and one waits at most.
  *   2. Every request gets a dump that begins after it. A running scheduled dump is cancelled to make way.
- *   3. LASTSAVE and the count of changes move only when the file has its name.
+ *   3. LASTSAVE and the count of unsaved changes are updated only once the dump has been renamed into place.
  */
 import { Failure, OK, type Reply, Simple } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
@@ -17,7 +17,7 @@ import type { InfoField } from '../../redis/session/info/info.ts';
 import type { LastDump, Saving } from '../../redis/session/saving.ts';
 import { APPEND_ONLY_POINT, isDue, restMsAfter, type SavePoint } from './schedule.ts';
 
-/** Which files get the dump: `dbfilename`, and the append-only one. */
+/** Where a dump is written: to `dbfilename`, as the base of the append-only file, or both. */
 export interface Targets {
   readonly dump: boolean;
   readonly appendOnly: boolean;
@@ -28,7 +28,7 @@ export interface SaverDeps {
   readonly machines: number;
   /** A count that grows with every change of the cluster's data. */
   changes(): number;
-  /** Whether the cluster has only a part of its data, while that is loaded or moved in. */
+  /** Whether the cluster's data is still incomplete, because a dump is being loaded or a migration is copying it in. */
   isFilling(): boolean;
   /**
    * Starts a dump, and returns a function that cancels it. Calls `then` once, asynchronously, with the reason for any
@@ -175,8 +175,8 @@ export class Saver implements Saving {
   }
 
   /**
-   * CONFIG SET also works during a load. The rewrite then waits, so that partial data never replaces the files being
-   * loaded.
+   * Handles `CONFIG SET appendonly`. Turning it on triggers a rewrite. During a load the rewrite is deferred, so that
+   * partial data never replaces the files being loaded.
    */
   setAppendOnly(isOn: boolean): void {
     this.#isRewriteDue = isOn && (this.#isRewriteDue || !this.settings.isAppendOnly);
@@ -191,8 +191,8 @@ export class Saver implements Saving {
   }
 
   /**
-   * With several machines, only SHUTDOWN SAVE waits for a dump. Otherwise a machine without a majority could never
-   * stop.
+   * Writes a dump before SHUTDOWN, if one is needed. With several servers, only SHUTDOWN SAVE waits for it. Otherwise a
+   * server that has lost its quorum, and so cannot read the data, could never stop.
    */
   beforeShutdown(lastDump: LastDump, then: (isDone: boolean) => void): void {
     this.#isNosave = lastDump === 'nosave';
@@ -201,13 +201,13 @@ export class Saver implements Saving {
     else then(true);
   }
 
-  /** Whether the files would be behind if the server stopped now, although the settings ask for them. */
+  /** Whether a final dump is needed at shutdown: saving is enabled, and there are changes since the last dump. */
   get needsLast(): boolean {
     const isBehind = this.#written !== undefined && this.#deps.changes() > this.#written.changes;
     return isBehind && this.#points.length > 0 && !this.#deps.isFilling();
   }
 
-  /** The server is stopping: the schedule ends, and so does a dump that runs or waits in the background. */
+  /** Ends the schedule, and cancels any running or queued dump that no client is waiting for. Called at shutdown. */
   stop(): void {
     this.#isStopping = true;
     if (this.#next?.waiting.length === 0) this.#next = undefined;
@@ -218,7 +218,10 @@ export class Saver implements Saving {
     this.#saveLast(['stop'], then);
   }
 
-  /** A single machine pauses writes, so that the last dump is complete. Writes in flight may require a second dump. */
+  /**
+   * Writes the final dump. A lone server pauses writes first, so that the dump is complete. Writes that were already in
+   * flight may require a second dump.
+   */
   #saveLast(reasons: readonly Reason[], then: (isDone: boolean) => void): void {
     const isAlone = this.#deps.machines === 1;
     const resume = isAlone ? this.#deps.pauseWrites() : undefined;
@@ -234,7 +237,7 @@ export class Saver implements Saving {
     );
   }
 
-  /** An append-only file of Redis is always current. So it is kept fresh also if no dump is wanted. */
+  /** The active save points. With `appendonly`, there is one even without `save`, since users expect a current AOF. */
   get #points(): readonly SavePoint[] {
     const { points, isAppendOnly } = this.settings;
     return [...(this.#wantsDumps ? points : []), ...(isAppendOnly ? [APPEND_ONLY_POINT] : [])];

@@ -1,4 +1,4 @@
-/** When `save` lines ask for a dump. It knows neither files nor clocks. */
+/** Pure functions that decide, from Redis' `save` directives, when a dump is due. */
 
 /** A dump is due once `seconds` have passed since the last dump, with at least `changes` changes. */
 export interface SavePoint {
@@ -9,7 +9,9 @@ export interface SavePoint {
 /** Redis' save points if there is no `save` line. */
 export const DEFAULT_POINTS = '3600 1 300 100 60 10000';
 
-/** Whoever copies append-only files expects them to be current. */
+/**
+ * The implicit save point for `appendonly yes`, because users who back up append-only files expect them to be current.
+ */
 export const APPEND_ONLY_POINT: SavePoint = { seconds: 60, changes: 1 };
 
 /** The delay after a failed dump, as in Redis. */
@@ -30,8 +32,8 @@ export const isDue = (points: readonly SavePoint[], ageMs: number, changes: numb
   points.some((point) => changes >= point.changes && ageMs >= point.seconds * 1_000);
 
 /**
- * The pause in scheduled dumps after a dump that took `tookMs`. All machines read from the owner, so they share one
- * time budget.
+ * The pause in scheduled dumps after a dump that took `tookMs`. Every server's dump reads from the same master, so the
+ * servers share one time budget.
  */
 export const restMsAfter = (tookMs: number, machines: number, isDone: boolean): number =>
   Math.max(isDone ? 0 : RETRY_MS, tookMs * (TIME_PARTS * machines - 1));

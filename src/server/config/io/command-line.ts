@@ -44,7 +44,7 @@ const EPILOGUE =
   `include, user, rename-command, ${redisNames.join(', ')}.\n\n` +
   'The options above can also be set in the environment (PIAZZA_PORT for --port); the command line wins, then the environment, then the file.';
 
-/** Neither prints anything nor ends the process. */
+/** Parses the command line and the config files. Neither prints anything nor exits the process. */
 export function readServerCommandLine(argv: readonly string[], env: Env): Outcome {
   const wrong = wrongWords(argv, env);
   if (wrong.length > 0) return { kind: 'complaints', complaints: wrong };
@@ -91,7 +91,10 @@ const mainFileOf = (
   },
 });
 
-/** Programs that start a Redis take the first number, or what follows `v=`, for the version that INFO names. */
+/**
+ * The output of `--version`. Tools that launch Redis parse the first number, or the text after `v=`, so that must be
+ * the Redis version that INFO reports.
+ */
 const versionLine = (): string => `Redis server v=${REDIS_VERSION} piazza=${packageVersion()}`;
 
 function addInput(files: ConfigFiles): Buffer | undefined {

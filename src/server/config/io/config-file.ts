@@ -1,8 +1,9 @@
 /**
- * The `redis.conf` of a machine, as CONFIG REWRITE writes it (`redis/session/config/rewrites.ts`).
+ * Rewrites this server's `redis.conf` for CONFIG REWRITE (`redis/session/config/rewrites.ts`).
  *
- * The file `rewritten` in the machine's folder holds the version of the last rewrite and the names of its settings. It
- * is written after `redis.conf`, so `redis.conf` is newer only if somebody else has edited it.
+ * The file `rewritten` in the server's data folder holds the version of the last rewrite, and the names of the settings
+ * that it wrote. That file is written after `redis.conf`, so a newer `redis.conf` means that somebody else has edited
+ * it.
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -30,14 +31,14 @@ import { FILE_BYTES_MAX } from './files.ts';
 import { contentOf, keepText, replaceFile } from './replacement.ts';
 
 interface RedisConfDeps {
-  /** The setup that the machine started with. */
+  /** The parsed configuration with which the server started. */
   readonly setup: Setup;
   readonly home: string;
   readonly settings: Settings;
   readonly accounts: Accounts;
   /**
-   * Is told of rewrites, because it applies the configured users and `maxmemory` whenever a machine starts (protocol,
-   * S4 and M8).
+   * The local coordination server. It must be notified of rewrites, because it applies the config file's users and
+   * `maxmemory` to the cluster at each start (protocol, S4 and M8).
    */
   readonly coordination: {
     adoptUsers(users: DeclaredUsers): void;
@@ -51,7 +52,7 @@ export class RedisConf implements ConfigFile {
   readonly #file: MainFile;
   readonly #deps: RedisConfDeps;
   readonly #record: string;
-  /** The setup according to the file as last read or written. */
+  /** The parsed configuration, according to the file as last read or written. */
   #setup: Setup;
 
   constructor(file: MainFile, deps: RedisConfDeps) {
@@ -99,8 +100,8 @@ export class RedisConf implements ConfigFile {
   }
 
   /**
-   * The settings to rewrite. Omits any from another machine, perhaps a newer one, that this machine could not start
-   * with.
+   * The names of the settings to rewrite. Settings that came from another server, perhaps of a newer version, are
+   * omitted if this server could not start with them.
    */
   #namesFor({ values }: Rewrite): readonly string[] {
     return [
@@ -109,7 +110,8 @@ export class RedisConf implements ConfigFile {
   }
 
   /**
-   * The values to write. Changes that clients made after the rewrite are omitted, or the machines' files would differ.
+   * The values to write. They exclude any CONFIG SET that came after the CONFIG REWRITE, so that all servers write the
+   * same values.
    */
   #valuesOf({ values }: Rewrite): readonly Named[] {
     const { settings } = this.#deps;
@@ -123,7 +125,7 @@ export class RedisConf implements ConfigFile {
     return names.map((name) => [name, this.#deps.settings.shownOf(name)]);
   }
 
-  /** Rejects with a message for the user, which never contains a setting's value. */
+  /** Updates the config file. Rejects with a user-facing message, which never contains a setting's value. */
   async #edit(wanted: readonly Named[], writtenAt: number): Promise<void> {
     const { settings, accounts, coordination } = this.#deps;
     const { path, bytes } = await contentOf(this.#file.path);
@@ -158,17 +160,24 @@ export class RedisConf implements ConfigFile {
     return maxmemoryOf(mended.config);
   }
 
-  /** `known` is the number of errors that the file already had. @throws an Error with a message for the user. */
+  /**
+   * Checks that the server could start with the rewritten file. `known` is the number of errors that the file already
+   * had.
+   * @throws an Error with a message for the user.
+   */
   #check(after: ReturnType<MainFile['setupWith']>, known: number, values: readonly Named[]): void {
     if ('complaints' in after && after.complaints.length > known)
       throw new Error(`the server would not start with it: ${after.complaints.join('; ')}`);
-    // At startup, a value above the number of followers is refused, or raises the number of replicas.
+    // At startup, a `min-replicas-to-write` above the number of followers is refused, or raises the replica count.
     const wanted = this.#deps.settings.tuningWith(values).replicasToWrite ?? 0;
     if (wanted > followersOf(this.#deps.setup.config))
       throw new Error(`min-replicas-to-write ${wanted} is more than there are replicas: lower it first`);
   }
 
-  /** If the folder cannot be flushed, the file has been replaced all the same. */
+  /**
+   * Replaces the config file. After an error, checks whether the file was replaced anyway, as it is when only the
+   * directory's fsync has failed.
+   */
   async #replace(path: string, fresh: Buffer): Promise<void> {
     try {
       await replaceFile(path, fresh);

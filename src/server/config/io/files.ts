@@ -1,4 +1,4 @@
-/** Reads a `redis.conf` and what it includes, however they were saved. */
+/** Reads a `redis.conf` and the files that it includes, in any supported text encoding. */
 import { closeSync, existsSync, openSync, readdirSync, readSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
@@ -11,7 +11,7 @@ import { type Complaint, complaintAbout, type Directive, directivesIn } from '..
 /** Redis' sample file has 120 KB with all its comments. A file above this limit is something else, such as a dump. */
 export const FILE_BYTES_MAX = 1024 * 1024;
 
-/** Files that each include the next one twice would never come to an end. */
+/** The limit on included files. If each file included the next one twice, their number would grow exponentially. */
 const FILES_MAX = 256;
 
 const INPUT_WAIT_MS = 10;
@@ -26,7 +26,7 @@ export function bytesOf(descriptor: number): Buffer {
   return bytes.subarray(0, length);
 }
 
-/** Standard input may be a pipe that does not block. */
+/** Like `readSync`, but retries on EAGAIN, since standard input may be a non-blocking pipe. */
 function readSome(descriptor: number, into: Buffer): number {
   for (;;) {
     try {
@@ -38,13 +38,15 @@ function readSome(descriptor: number, into: Buffer): number {
   }
 }
 
-/** Gathers directives in their order, each `include` replaced by what it names. */
+/** Collects the directives of config files in order, expanding each `include`. */
 export class ConfigFiles {
   readonly directives: (Directive | Complaint)[] = [];
   /** The stack of files being read, each included by the one before. */
   readonly #open: string[] = [];
   #files = 0;
-  /** Redis changes its directory at `dir`, and a relative `include` begins there. */
+  /**
+   * The base of relative `include` paths. It follows the `dir` directive, at which Redis changes its working directory.
+   */
   #dir = '.';
 
   /** `by` is the `include` directive that names the file. */

@@ -1,4 +1,4 @@
-/** Replaces a small file, so that a crash or a full disk leaves all of the old one or all of the new one. */
+/** Replaces a small file atomically: after a crash or on a full disk, it has either its old or its new content. */
 import type { Stats } from 'node:fs';
 import { chmod, chown, open, readFile, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -22,7 +22,7 @@ export async function keepText(path: string, text: string): Promise<void> {
   if (bytes.toString('latin1') !== text) await replaceFile(path, Buffer.from(text, 'latin1'));
 }
 
-/** The new file gets the mode and owner of the old file. If there was none, only this user can read it. */
+/** Replaces the file, keeping its mode and owner. A file that did not exist is created readable only by this user. */
 export async function replaceFile(path: string, bytes: Buffer): Promise<void> {
   const old = await stat(path).catch(ifMissing);
   if (old?.isFile() === false) throw new Error(`${path} is no regular file`);
@@ -44,7 +44,7 @@ async function copyRights({ uid, gid, mode }: Stats, path: string): Promise<void
   try {
     await chown(path, uid, gid);
   } catch (error) {
-    // Only root may give a file away.
+    // Only root may change a file's owner, so EPERM is ignored.
     if (codeOf(error) !== 'EPERM') throw error;
   }
   await chmod(path, mode & 0o777);

@@ -1,4 +1,4 @@
-/** What the files of a Redis tell about their age and their content. */
+/** Extracts the age, size and fingerprint of Redis data files (RDB or AOF), so that hosts can compare their files. */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
@@ -42,7 +42,7 @@ export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Pr
     changedAt,
     print: files.reduce((sum, { size, last }) => checksum(last, checksum(Buffer.from(`${size}`), sum)), 0),
     ...sizeOf(files, mayFollowFlush(paths, { isAppendOnly, isOurs }), isEmpty),
-    // The base of append-only data may be a replica's dump, but later commands can be of another master.
+    // Ignore an AOF's replication id. Its base may be a replica's dump, while later commands came from another master.
     ...(isAppendOnly ? { isRewritten: true } : historyIn(about)),
   };
   return { age, isOurs };
@@ -66,7 +66,7 @@ function sizeOf(
   return mayBeFlushed ? { isEmptied: true } : { bytes: 0 };
 }
 
-/** Reads the files from end to end. */
+/** A SHA-256 digest of the files. It is slow, since it reads them in full. */
 export async function digestOf(paths: readonly string[]): Promise<string> {
   const all = createHash('sha256');
   for (const path of paths) {
@@ -86,7 +86,10 @@ function historyIn(about: ReadonlyMap<string, string>): Pick<Age, 'history'> {
   return id === undefined || offset === undefined ? {} : { history: { id, offset } };
 }
 
-/** Redis before 7 appends its commands to the dump in its only file. A dump ends with 0xff and a checksum, a command with CRLF. */
+/**
+ * Whether an AOF consists only of an RDB base, without commands. Before version 7, Redis appends commands to the base's
+ * own file, so the ending decides: RDB data ends with 0xff and a checksum, a command with CRLF.
+ */
 function hasOnlyDump([file, second]: readonly Ends[]): boolean {
   if (file === undefined || second !== undefined) return false;
   const { path, last } = file;

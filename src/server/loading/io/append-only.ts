@@ -1,4 +1,6 @@
-/** Finds the append-only files of a Redis, and checks them from end to end. It never changes them, not even one that is cut off. */
+/**
+ * Finds the append-only files (AOF) of a Redis, and validates them in full. Even a truncated file is never modified.
+ */
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -26,12 +28,12 @@ export interface CheckedAof {
   readonly realNameOf: ReplayOptions['realNameOf'];
   /** Describes the truncated tail that is skipped, if any. */
   readonly warning: string | undefined;
-  /** Throws if a Redis has written to the files since the check. It may still have been running then. */
+  /** Throws if the files have changed since the check, as they do if Redis was still running. */
   checkUnchanged(): void;
 }
 
 interface CheckOptions extends Omit<ReplayOptions, 'sha1'> {
-  /** `aof-load-truncated` */
+  /** Whether the last file may be truncated (`aof-load-truncated`). */
   readonly mayBeCut: boolean;
 }
 
@@ -42,7 +44,10 @@ export const sha1 = (text: Buffer): string => createHash('sha1').update(text).di
 
 const sizeOf = (path: string): number | undefined => statSync(path, { throwIfNoEntry: false })?.size;
 
-/** The manifest, or else the single file of Redis 6. A folder whose manifest is lost counts, so that it is not taken for empty. */
+/**
+ * The path of the AOF manifest, or else of Redis 6's single file. If the folder has AOF parts but no manifest, the
+ * manifest's path is returned anyway, so that loading fails instead of starting empty.
+ */
 export function appendOnlyIn(
   dir: string,
   { appenddirname, appendfilename }: RedisSettings,
@@ -58,7 +63,7 @@ export function appendOnlyIn(
   return isFolder && readdirSync(folder).some(isPart) ? manifest : undefined;
 }
 
-/** `path`: what `appendOnlyIn` has found. Rejects with a message for the user. */
+/** Validates the AOF at `path`, a result of `appendOnlyIn`. Rejects with a user-facing message. */
 export async function checkAppendOnly(path: string, options: CheckOptions): Promise<CheckedAof> {
   const replay = new Replay({ sha1, ...options });
   const paths = pathsOf(path);
@@ -95,7 +100,8 @@ function pathsOf(path: string): readonly string[] {
     const names = partsIn(readFileSync(path, 'latin1'));
     const first = names[0] ?? '';
     const folder = dirname(path);
-    // Redis 7 writes the manifest before it moves a single file into the folder, and may have stopped in between.
+    // When Redis 7 upgrades an old single-file AOF, it writes the manifest first, and then moves the file into the
+    // folder. It may have stopped in between.
     const isOutside =
       names.length === 1 && `${first}.manifest` === basename(path) && !existsSync(join(folder, first));
     return names.map((name) => join(isOutside ? dirname(folder) : folder, name));

@@ -1,9 +1,11 @@
 /**
- * Loads the files of a Redis into a new cluster, before clients are served. `common/dump-load.ts` has the stages and what holds at each.
+ * Loads Redis data files into a new cluster, before clients are served. A server with files first makes a "claim",
+ * which locks clients out of the whole cluster. Each server then describes its files in an "offer", and the one with
+ * the newest files loads them. `common/dump-load.ts` defines the stages and their invariants.
  *
  *     the cluster has data, or has decided ─► the files are left alone
  *     else ─► offer ─► digest ─► the newest? ─► still no data? ─► loading ─► restore or replay ─► over
- *                                                                    ▲ a start after a kill, or after files that could not be loaded
+ *                                                                    ▲ a restart resumes here after a kill or failure
  */
 import { existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -26,7 +28,7 @@ const ONE_VERSION =
   'Different versions of Piazza may never agree: if the machines have several, restart all with one';
 
 export interface Loading {
-  /** The name of this machine's slave, and its folder. */
+  /** `id` is the id of this server's slave, and `home` is the server's data folder. */
   readonly id: string;
   readonly home: string;
   readonly machines: number;
@@ -38,7 +40,7 @@ export interface Loading {
   readonly watch: (then: () => void) => void;
   /** Requests a load state. Resolves once it is in force on all machines, or with the reason why it may not be. */
   readonly order: (load: DumpLoad) => Promise<string | undefined>;
-  /** Called when all is stored, and before clients are let in. */
+  /** Called once all loaded data is stored, before clients are let in. */
   readonly onFilled: () => void;
   readonly client: () => OwnClient;
   readonly signal: AbortSignal;
@@ -53,7 +55,8 @@ export async function loadDump(loading: Loading): Promise<boolean> {
   const { files } = loading;
   const found = await ageOfPending(files);
   const isDue = isConcerned(loading);
-  // The claim precedes the digest, which takes long: until the claim, a client of another machine can write, and nothing is loaded.
+  // Claim before computing the digest, which is slow. Until the claim, a client could write through another server, and
+  // the cluster would then load nothing because it has data.
   const takesPart = isDue && (await claim(loading, found?.age));
   const own = found && (await withDigest(found, files));
   const isLoaded = takesPart && (await new Load(loading, own?.age).run());
@@ -68,7 +71,10 @@ export async function loadDump(loading: Loading): Promise<boolean> {
   return isLoaded;
 }
 
-/** A machine without files never begins a claim, which would stop a cluster that is merely empty just now. */
+/**
+ * Whether this server takes part in the load. A server without files never makes the first claim, since that would lock
+ * clients out of a cluster that just happens to be empty.
+ */
 const isConcerned = ({ id, files, known }: Loading): boolean =>
   files.arePending || (files.areExpected && known()?.stage === 'claimed') || isLoadingAt(known(), id);
 
@@ -80,7 +86,7 @@ function warnOfIgnored(loading: Loading): void {
     log.warn(`${files.ignored} is not loaded, as in Redis without "appendonly yes"`);
 }
 
-/** Explains a `--load-from` that names another machine than the one whose files the cluster has taken. */
+/** A message for the case that `--load-from` names a different host than the one whose files the cluster has chosen. */
 function overruledChoiceOf({ files: { loadFrom }, home, known }: Loading): string | undefined {
   const load = known();
   if (loadFrom === undefined || load?.stage === 'claimed') return undefined;
@@ -137,7 +143,10 @@ function offerNothing(loading: Loading): void {
   look();
 }
 
-/** A machine without files explains the wait too, since those with files may be of a version that does not. */
+/**
+ * Makes an empty offer, and logs why the choice is still pending. Servers without files log this too, since the servers
+ * with files may run an older version that does not.
+ */
 async function awaitChoice(loading: Loading): Promise<void> {
   const { id, known, machines, signal, log } = loading;
   const explain = newExplainer(log);
@@ -159,7 +168,7 @@ function newExplainer(log: Log): (why: string | undefined) => void {
   };
 }
 
-/** The wait for the other machines may be long, and a Redis that still runs may save meanwhile. */
+/** Throws if the files have changed since the offer. A Redis that is still running may save during the long wait. */
 async function refuseChanged(files: RedisFiles, offered: Age | undefined): Promise<void> {
   const present = pathsOf(files).every(existsSync) ? (await ageOfPending(files))?.age : undefined;
   if (present?.print === offered?.print && present?.changedAt === offered?.changedAt) return;
@@ -168,7 +177,7 @@ async function refuseChanged(files: RedisFiles, offered: Age | undefined): Promi
   );
 }
 
-/** A machine that comes late must not join as if nothing were lost. */
+/** Throws if this server's files were not loaded, but may hold writes that the cluster lacks, as after a late start. */
 function refuseNewer({ id, files, home, known }: Loading, { age, isOurs }: FilesAge): void {
   const own = { by: id, age, loadFrom: files.loadFrom };
   if (isOurs || mayJoin(known(), own)) return;
@@ -268,8 +277,8 @@ class Load {
   }
 
   /**
-   * Undoes an interrupted load, which is the source of any data in the cluster. Returns false if that load had
-   * finished.
+   * Undoes an interrupted load. Flushing is safe, because all data in the cluster comes from that load. Returns false
+   * if the load had in fact finished.
    */
   async #undo(): Promise<boolean> {
     const { files, home, mayFlush } = this.#loading;
@@ -283,7 +292,7 @@ class Load {
       throw new Error(
         `only a part of a dump was loaded, and its file is gone: put it back, or remove ${home} on every machine to begin empty`,
       );
-    // The dump may have been replaced since the interrupted load.
+    // Flush instead of just loading again, since the dump may have been replaced after the interruption.
     if (mayFlush) await this.#client.flush();
     return true;
   }

@@ -1,4 +1,7 @@
-/** Notices that a Redis has run in the directory since this machine's store was last written. The store would bring back old data. */
+/**
+ * Detects that a Redis has written data files in this directory since Piazza last wrote its own store. Starting from
+ * that store would silently bring back old data.
+ */
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -11,10 +14,10 @@ import { ageOf, type FilesAge } from './age.ts';
 const LOADED = 'loaded';
 const STOPPED = 'stopped';
 
-/** A dump has its time in whole seconds. */
+/** The resolution of the timestamp inside an RDB file. */
 const CTIME_STEP_MS = 1_000;
 
-/** `path`: what Redis would load. Rejects with a message for the user. */
+/** Rejects with a user-facing message if `path`, the file that Redis would load, is newer than the store. */
 export async function refuseLaterFiles(path: string, isAppendOnly: boolean, home: string): Promise<void> {
   const found = await ageIfReadable(path, isAppendOnly);
   const stored = ['slave', 'coordination'].flatMap((part) => filesIn(join(home, part)));
@@ -33,7 +36,10 @@ export async function refuseLaterFiles(path: string, isAppendOnly: boolean, home
   );
 }
 
-/** The fingerprint for `noteLoaded`. Append-only files may stay forever, and copying them renews their mtime. */
+/**
+ * The fingerprint by which later starts recognize an AOF that was already loaded (`noteLoaded`). Its mtime is not
+ * enough: the files may stay in the directory forever, and copying them updates the mtime.
+ */
 export async function fingerprintOfFiles(path: string): Promise<number | undefined> {
   return (await ageIfReadable(path, true))?.age.print;
 }

@@ -1,9 +1,11 @@
 /**
- * The files that a Redis has left in the directory. They count only for a machine that is new, and they are never changed.
+ * Finds the data files that a Redis has left in the directory. Only a new server loads them, and they are never
+ * modified.
  *
- * A machine counts as new while it has the marker file. The marker is written before its other files, and removed once
- * the cluster has decided (`dump-loading.ts`), so a failed or killed start changes nothing. A first start often fails
- * because Redis still has the port, and Redis writes its dump when it stops.
+ * A server counts as new while it has the marker file `dump-pending`. The marker is written before the server's stores,
+ * and removed once the cluster has decided what to load (`dump-loading.ts`). So the server is still new after a failed
+ * or killed start. That matters: a first start often fails because Redis still holds the port, and Redis writes its
+ * dump only when it stops.
  */
 import { closeSync, existsSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -16,7 +18,7 @@ import { forgetStop, noteLoaded, fingerprintOfFiles, refuseLaterFiles } from './
 const MARK = 'dump-pending';
 
 export interface FoundFiles {
-  /** Where dumps are written: beside the files of Redis if there are any, or else where it would write them. */
+  /** The directory for dumps: where Redis' files were found, or else where Redis would write them. */
   readonly dir: string;
   readonly isNew: boolean;
   /** What Redis would load: a dump, a manifest or a single append-only file. */
@@ -25,7 +27,7 @@ export interface FoundFiles {
   readonly appendOnly: CheckedAof | undefined;
   /** The fingerprint of the append-only data. Set only together with `appendOnly`. */
   readonly fingerprint: number | undefined;
-  /** Append-only data that the settings leave out. */
+  /** The path of an AOF that exists but is not loaded, because `appendonly` is off. */
   readonly ignored: string | undefined;
   /** The machine whose files the operator has chosen. */
   readonly loadFrom: string | undefined;
@@ -43,7 +45,10 @@ export interface RedisFiles extends FoundFiles {
 const hasNoParts = (home: string): boolean =>
   !['coordination', 'slave'].some((part) => existsSync(join(home, part)));
 
-/** Writes nothing, and `home` need not exist yet. Rejects with a message for the user if the machine must not start. */
+/**
+ * Finds and checks the files without writing anything; `home` need not exist yet. Rejects with a user-facing message if
+ * the server must not start.
+ */
 export async function findRedisFiles(setup: Setup, home: string): Promise<FoundFiles> {
   const { config, redis, workDir } = setup;
   const filesIn = (dir: string) => {
@@ -58,8 +63,8 @@ export async function findRedisFiles(setup: Setup, home: string): Promise<FoundF
     [resolve(config.dir), workDir].map(filesIn).find((one) => (one.dump ?? one.log) !== undefined) ??
     filesIn(workDir);
   const isNew = hasNoParts(home) || existsSync(join(home, MARK));
-  // Without an `appendonly` line, CONFIG SET may have enabled it. If there is no dump, loading the log beats starting
-  // empty.
+  // Even without an `appendonly` line, CONFIG SET may have enabled the AOF. So if there is no dump, load the AOF rather
+  // than start empty.
   const isLogged = redis.appendonly === 'yes' || (redis.appendonly === '' && dump === undefined);
   const [logged, ignored] = isLogged ? [log, undefined] : [undefined, log];
   const path = logged ?? dump;
@@ -81,7 +86,7 @@ function check(path: string, { config, redis }: Setup): Promise<CheckedAof> {
   });
 }
 
-/** `home`: the folder of the machine, in which its parts have not started yet. */
+/** Writes the marker into `home` if the server is new. Call this before the slave and coordination server start. */
 export function redisFilesOf(found: FoundFiles, home: string): RedisFiles {
   const mark = join(home, MARK);
   forgetStop(home);

@@ -1,6 +1,6 @@
 /**
- * Stores checked append-only files in an empty cluster, as a move (`common/move.ts`): so no key expires meanwhile, and a batch is
- * done once, also through a failover.
+ * Replays validated append-only files into an empty cluster. It uses the live migration mechanism (a "move",
+ * `common/move.ts`), so no key expires meanwhile, and each batch is applied exactly once, even across a failover.
  *
  *     files ─► `replay.ts` ─► `batch-writer.ts` ─► PIAZZA APPLY, while the next commands are read
  *
@@ -153,13 +153,13 @@ class Replayer {
     await this.drain();
   }
 
-  /** Needs no drain, because functions and data are independent of each other. */
+  /** Applies a FUNCTION command. It need not wait for pending batches, since functions and data are independent. */
   async #changeFunctions(args: readonly Buffer[], { path, offset = 0 }: FilePosition): Promise<void> {
     try {
       await this.#api.changeFunctions(this.#id, repeatable(args));
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
-      // A missing library was deleted by an earlier attempt.
+      // Ignore "library not found": an earlier attempt of this command has already deleted the library.
       if (!isLibraryNotFound(error)) throw refusalAt(path, offset, `FUNCTION: ${error.message}`);
     }
   }

@@ -1,5 +1,5 @@
 /**
- * `piazza-server --local 3`: runs three machines as child processes, and starts each again when it ends.
+ * `piazza-server --local 3`: runs three servers ("machines") as child processes, and restarts any that exits.
  *
  * This process stores nothing and takes no part in a failover. It only forwards `--port` and `--http-port` to the master.
  */
@@ -23,7 +23,7 @@ import { HOST } from '../../../testing/plan.ts';
 import { greetingOf } from '../../io/greeting.ts';
 import { folderOf, noteMasterPid, optionsOf, prepareFolder } from './folder.ts';
 
-/** A dead machine stays away long enough for a person to see the failover. */
+/** The delay before a dead server is restarted: long enough for a person to watch the failover. */
 const RESTART_MS = 3_000;
 
 /** A machine that has not stopped after this long is killed. */
@@ -85,7 +85,7 @@ export class LocalCluster {
   async #onClosed(place: ServerLocation): Promise<void> {
     this.#alive.delete(place);
     if (place === this.#master) this.#lead(undefined);
-    // If the machine could not start at all, this process begins to stop during the pause.
+    // Yield once. If the server could not start at all, `#isStopping` is set meanwhile, and no restart is announced.
     await pause(0);
     if (this.#isStopping) return;
     say(`${place.name} has ended, and starts again in ${RESTART_MS / 1_000} s`);
@@ -95,7 +95,7 @@ export class LocalCluster {
     );
   }
 
-  /** The master is the living machine that two machines name, so that a machine that hangs is outvoted. */
+  /** Finds the master by asking all servers. Two of them must agree, so that a stalled server is outvoted. */
   async #pollMaster(): Promise<void> {
     await pause(POLL_MS);
     const named = await Promise.all(
@@ -128,7 +128,7 @@ export class LocalCluster {
 const open = (proxy: TcpProxy, port: number, option: string): Promise<number> =>
   bindPort({ host: HOST, port, option }, () => proxy.listen(port));
 
-/** Resolves when any one machine may be lost. Rejects with a machine's reason if that takes too long. */
+/** Resolves when the cluster would survive the loss of any one server. On timeout, rejects with the last error. */
 async function untilSafe(places: readonly ServerLocation[]): Promise<void> {
   for (const end = performance.now() + WAIT_MS_MAX; ; await pause(POLL_MS)) {
     try {

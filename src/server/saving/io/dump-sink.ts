@@ -1,4 +1,4 @@
-/** The temporary file into which a dump is written. It gives up before it takes disk space that the store needs. */
+/** Writes a dump to its temporary file. Writing fails rather than use disk space that the store needs. */
 import { open, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
@@ -10,7 +10,9 @@ import type { DumpFile } from '../../../gateway/io/backup-child.ts';
 /** The number of bytes written between checks of the free space. */
 const LOOK_BYTES = 4 << 20;
 
-/** The number of bytes between fsyncs, so that a WAL on the same disk never waits behind more. */
+/**
+ * The bytes between fsyncs. This bounds the dirty data that an fsync of a write-ahead log on the same disk waits for.
+ */
 const FLUSH_BYTES = 16 << 20;
 
 /** Rejects if writing `bytes` would leave less than `spareBytes` free. */

@@ -1,17 +1,19 @@
 /**
- * Moves a new dump into place. Files that it would replace are kept under a backup name, unless this store wrote them.
+ * Moves a new dump into place. A file that it would replace is kept under a backup name, unless that file is an earlier
+ * dump of this same store (this server's database). Files from any other source are called "foreign".
  *
  *     dump.rdb                           the dump
  *     appendonlydir/                     a manifest, and the same dump as its base; before Redis 7 only appendonly.aof
- *     dump.rdb.before-piazza, …          what was there
- *     piazza-server/saved                the store's id, and the length and checksum of each dump of its own
+ *     dump.rdb.before-piazza, …          backups of foreign files
+ *     piazza-server/saved                the store's id, and the length and checksum of each dump that it wrote
  *
  * Invariants
- *   1. A name always has a whole dump, or what it had before.
+ *   1. Each target path holds either a complete new dump or its previous content.
  *   2. A file that is not listed in `saved` has its backup name on disk before it loses its original name.
- *   3. A dump is listed before it gets a name. So a crash never makes it look like somebody else's.
+ *   3. A dump is listed in `saved` before it is moved into place, so a crash never makes it look foreign.
  *   4. Servers with another `appendfilename` may share the folder. Their files stay where they are.
- *   5. No two names share a file for long. `cp backup dump.rdb`, or a Redis that appends, would change both.
+ *   5. Hard links between these paths are only temporary, since `cp backup dump.rdb`, or a Redis that appends, would
+ *      change both linked files.
  */
 import { constants } from 'node:fs';
 import {
@@ -36,7 +38,7 @@ import { isPartOf } from '../../loading/aof-names.ts';
 import type { Targets } from '../saver.ts';
 
 export interface Places {
-  /** The folder of the machine. */
+  /** The server's own data folder, `piazza-server`. */
   readonly home: string;
   readonly dir: string;
   readonly dbfilename: string;
@@ -54,11 +56,11 @@ const KEPT = '.before-piazza';
 const TEMPORARY = '.piazza-tmp';
 const CHECKSUM_BYTES = 8;
 
-/** How file systems say that they have no hard links, or none to a file of another user. */
+/** The error codes that mean that a hard link is not supported, or not permitted for another user's file. */
 const NO_LINKS = ['EPERM', 'ENOTSUP', 'ENOSYS', 'EMLINK', 'EXDEV'];
 
 export class SavedFiles {
-  /** Where a dump is written before it has a name. */
+  /** The path to which a dump is written before it is moved into place. */
   readonly temporary: string;
   readonly #places: Places;
   readonly #store: string;
@@ -156,7 +158,11 @@ export class SavedFiles {
     return name === this.#manifestName || isPartOf(this.#places.appendfilename, name);
   }
 
-  /** The old manifest goes first and the new one comes last, so none lists a mixture. After a crash, the next dump goes on. */
+  /**
+   * Replaces this server's AOF files inside a folder that other servers share. The old manifest is moved away first and
+   * the new one is written last, so no manifest ever lists a mix of old and new files. After a crash, the next dump
+   * completes the replacement.
+   */
   async #replaceWithin(parts: readonly string[]): Promise<void> {
     const manifest = join(this.#folder, this.#manifestName);
     if (parts.length > 0) {
@@ -185,7 +191,10 @@ export class SavedFiles {
     await this.#name(path);
   }
 
-  /** The folder is missing for a moment, between two renames. After a crash there, the next dump makes it. */
+  /**
+   * Replaces the whole AOF folder by two renames. A crash between them leaves no folder, until the next dump creates
+   * it.
+   */
   async #replaceFolder(): Promise<void> {
     const fresh = `${this.#folder}${TEMPORARY}`;
     await rm(fresh, { recursive: true, force: true });
@@ -284,7 +293,7 @@ async function keptNameOf(path: string): Promise<{ readonly kept: string; readon
   }
 }
 
-/** A dump may have no checksum, so its time counts, too. */
+/** A value that is equal for a file and its copy. It includes the mtime, because a dump may have no checksum. */
 async function identityOf(path: string): Promise<string> {
   const found = await lstat(path, { bigint: true });
   const fingerprint = found.isSymbolicLink() ? undefined : await fingerprintOf(path);

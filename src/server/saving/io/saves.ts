@@ -31,7 +31,7 @@ const AT_STOP_MS = 4_000;
 /** How long a dump waits for the cluster to answer. This is longer than any failover. */
 const READABLE_MS = 10_000;
 
-/** The parts of the machine that dumps need. They start after `Saves` is created. */
+/** The server components that dumps need. They are attached later, since they start after `Saves` is created. */
 export interface Source {
   readonly clients: RunningSlave['clients'];
   readonly order: () => BackupOrder;
@@ -44,7 +44,7 @@ interface Start {
   readonly isNew: boolean;
   /** Whether the cluster's data has just come from this machine's files. */
   readonly isLoaded: boolean;
-  /** Whether files of a Redis have waited to be loaded. */
+  /** Whether this server had Redis data files waiting to be loaded when it started. */
   readonly wasPending: boolean;
   /** The change count before the first client write. */
   readonly changes: number;
@@ -103,7 +103,7 @@ export class Saves {
     this.#source = source;
   }
 
-  /** To be called when the cluster serves. */
+  /** Starts the schedule of dumps. Call this once the cluster serves commands. */
   async begin({ isNew, isLoaded, wasPending, changes }: Start): Promise<void> {
     const dump = await this.#lookAround(isNew).catch((error: unknown) => {
       this.#options.log.warn(`cannot read the dump in ${this.#options.places.dir}: ${messageOf(error)}`);
@@ -114,7 +114,7 @@ export class Saves {
     this.saver.begin({ changes, files, savedAt: dump?.savedAt });
   }
 
-  /** Writes the last dump, if one is wanted and the cluster can still be read. It does not hold up the stop for long. */
+  /** Writes the shutdown dump, if one is needed and the cluster can still be read. Gives up after `AT_STOP_MS`. */
   async end(hasSteppedDown: boolean): Promise<void> {
     const isServing = hasSteppedDown || this.#options.machines === 1;
     const { saver } = this;
