@@ -5,8 +5,8 @@
  * `errors.ts`. Calls may run side by side. They share one connection to each server, and take effect in any order
  * unless you await one before making the next.
  *
- * The library uses plain RESP2, so most of it works with any Redis. `status` and others that ask about the cluster need
- * Piazza, and only Piazza numbers writes, so that they can be sent again (`numbering.ts`).
+ * The library uses plain RESP2, so most of it works with any Redis. Two things need Piazza: cluster calls such as
+ * `status`, and the idempotent retry of writes by sequence numbers (`numbering.ts`).
  */
 import { randomBytes } from 'node:crypto';
 import type { ConnectionOptions } from 'node:tls';
@@ -46,8 +46,9 @@ import { type ScanPage, scanPageOf } from './scan-page.ts';
 const TIMEOUT_MAX_MS = 2 ** 31 - 1;
 
 /**
- * A numbered write gets a second try with the server's time. Partitions have their own clocks, which may be far apart
- * after a machine's clock was wrong.
+ * The number of attempts for a numbered write whose deadline is refused because of clock skew. The second attempt uses
+ * the time that the refusal reports. Each partition has its own clock, and these can differ widely after a host's clock
+ * was wrong.
  */
 const NUMBERED_TRIES = 2;
 
@@ -60,7 +61,10 @@ export interface CallOptions {
   readonly timeoutMs?: number | undefined;
   /** The database for this call; by default 0. Only Piazza supports this option. */
   readonly database?: number | undefined;
-  /** True: ends with an `UnreachableError` once each contact point has failed, not at the timeout. */
+  /**
+   * If true, the call fails with `UnreachableError` once every address has failed, instead of retrying until its
+   * timeout.
+   */
   readonly failFast?: boolean | undefined;
 }
 
@@ -92,11 +96,11 @@ export interface ForfeitOptions extends CallOptions {
 }
 
 export interface RescueOptions extends CallOptions {
-  /** Confirms that whoever else kept the journal never comes back. */
+  /** Confirms that the missing voters (replicas of the cluster's metadata log) will never come back. */
   readonly othersAreGone: true;
 }
 
-/** Whether a raw command only reads. Only then may it be repeated after it was sent. */
+/** The options of a raw command. `purpose: 'read'` declares it read-only, and so always safe to retry. */
 export interface CommandOptions extends CallOptions {
   readonly purpose?: Purpose | undefined;
 }
@@ -104,7 +108,7 @@ export interface CommandOptions extends CallOptions {
 /** The limits of one call, shared by all its requests. */
 interface Call {
   readonly signal: AbortSignal | undefined;
-  /** By `performance.now()`. */
+  /** When the call times out, on the clock of `performance.now()`. */
   readonly deadline: number;
   readonly database: number;
   readonly failFast: boolean | undefined;
@@ -116,7 +120,7 @@ export class PiazzaClient implements AsyncDisposable {
   readonly #contacts: readonly Address[];
   readonly #timeoutMs: number;
   readonly #pool: Pool;
-  // This only keeps clients from retrying at the same time, so any seed will do that differs between them.
+  // Used only for retry jitter, so any seed will do that differs between clients.
   readonly #random: Prng = prng(Math.floor(performance.timeOrigin + performance.now() * 1_000) ^ process.pid);
   readonly #numbering = new Numbering(() => randomBytes(8).toString('hex'));
   readonly #underWay = new Numbered<Operation>();
@@ -198,7 +202,7 @@ export class PiazzaClient implements AsyncDisposable {
     return this.#ask([admin.where, key], decodeWhere, options);
   }
 
-  /** Which slave owns which slots; with `copies`, also which others may be read. */
+  /** Which slave owns which slots. With `copies`, also the replicas that can serve reads. */
   async keyRanges(options: CallOptions & { readonly copies?: boolean } = {}): Promise<readonly KeyRange[]> {
     return this.#ask(
       [options.copies === true ? admin.keyRangeRead : admin.keyRange],
@@ -218,29 +222,28 @@ export class PiazzaClient implements AsyncDisposable {
   }
 
   /**
-   * Orders a slave to hand everything over and leave. Returns when the order is accepted. The slave has left when
-   * `status` no longer lists it.
-   *
-   * @throws RefusedError with the reason if the order is refused.
+   * Tells a slave to hand over all of its data and leave the cluster. Resolves as soon as the request is accepted. The
+   * slave has left when `status` no longer lists it.
+   * @throws RefusedError with the reason if the request is refused.
    */
   async drain(slave: string, options: CallOptions = {}): Promise<void> {
     await this.#order([admin.drain, slave], options);
   }
 
   /**
-   * Removes a dead slave that will not return from the list.
+   * Removes a dead slave that will not return from the cluster.
    *
-   * @throws RefusedError with the reason if the order is refused.
+   * @throws RefusedError with the reason if the request is refused.
    */
   async forget(slave: string, options: CallOptions = {}): Promise<void> {
     await this.#order([admin.forget, slave], options);
   }
 
   /**
-   * Makes a slave vote against all writes, or stop doing so, where slaves vote (`--replication two-phase`). The veto ends
-   * when the slave does.
+   * With `--replication two-phase`, makes a slave start or stop voting against all writes. The veto ends when the
+   * slave's process exits.
    *
-   * @throws RefusedError with the reason if the order is refused.
+   * @throws RefusedError with the reason if the request is refused.
    */
   async veto(slave: string, isOn: boolean, options: CallOptions = {}): Promise<void> {
     await this.#order([admin.veto, slave, isOn ? 'ON' : 'OFF'], options);
@@ -249,17 +252,17 @@ export class PiazzaClient implements AsyncDisposable {
   /**
    * Gives up the data of lost partitions: they start again, empty.
    *
-   * @throws RefusedError with the reason if the order is refused.
+   * @throws RefusedError with the reason if the request is refused.
    */
   async forfeit(partitions: readonly number[], options: ForfeitOptions): Promise<void> {
     await this.#order([admin.forfeit, ...partitions.map(String), admin.yesLoseData], options);
   }
 
   /**
-   * Forces a new quorum: the coordination server continues with the newest journal available, after a majority of the
-   * voters is gone for good. The missing voters must never come back.
+   * Forces a new quorum after a majority of the metadata log's replicas (voters) is lost for good. The coordination
+   * server continues with the newest copy of the log that is available. The missing voters must never come back.
    *
-   * @throws RefusedError with the reason if the order is refused.
+   * @throws RefusedError with the reason if the request is refused.
    */
   async rescue(options: RescueOptions): Promise<void> {
     await this.#order([admin.rescue, admin.yesGone], options);
@@ -296,7 +299,7 @@ export class PiazzaClient implements AsyncDisposable {
   async command(words: Words, options: CommandOptions = {}): Promise<Reply> {
     if (this.#closed) throw new UsageError('the client was closed');
     if (words.length === 0) throw new UsageError('a command needs at least one word');
-    // All calls share the connections.
+    // SELECT would affect other calls, since all calls share the connections.
     if (/^select$/i.test(String(words[0])) && String(words[1]) !== '0')
       throw new UsageError('a client selects no database: name it with each call, in `database`');
     if (options.signal?.aborted === true) throw new AbortedError(true);
@@ -332,12 +335,12 @@ export class PiazzaClient implements AsyncDisposable {
   }
 
   /**
-   * Asks whether the cluster numbers writes, and what time it is there. Returns what went wrong if no server has
+   * Asks whether the server supports numbered writes, and for its current time. Returns the failure if no server has
    * answered.
    */
   async #greet(call: Call): Promise<Trouble | undefined> {
     const outcome = await this.#run([admin.word, admin.once], 'read', { ...call, database: 0 });
-    // A server that refuses this can be reached, and may accept other commands.
+    // An error reply still proves that the server is reachable. It may accept other commands.
     const isReached = outcome.kind === 'answer' || outcome.kind === 'refused';
     if (isReached) this.#numbering.learn(outcome.kind === 'answer' ? outcome.reply : undefined, Date.now());
     return isReached ? undefined : outcome;

@@ -7,13 +7,14 @@
  *     RefusedError      the cluster refused it                  definite
  *     UnreachableError  no server could be reached in time      definite
  *     TimeoutError      a read got no answer in time            definite (a read changes nothing)
- *     UncertainError    a write was sent, its outcome is open   NOT definite
+ *     UncertainError    a write was sent, with unknown outcome  NOT definite
  *     AbortedError      the caller's own signal, or `close`     see `definite`
  *     AnswerError       an answer that makes no sense           NOT definite
  *     UsageError        the call itself is invalid              definite
  *
- * Some have a `reason`, a word that says more than the code. `ABORTED` has two meanings: with the reason `vote`, a slave
- * voted against the write (`--replication two-phase`), and with `caller` the call was given up on this side.
+ * Some errors have a `reason`, which is more specific than the code. `ABORTED` has two meanings: with the reason
+ * `vote`, a slave voted against the write (`--replication two-phase`); with `caller`, the application cancelled the
+ * call.
  */
 import type { UncertainReason } from '../common/fault.ts';
 
@@ -24,7 +25,7 @@ export class PiazzaError extends Error {
   override readonly name: string = 'PiazzaError';
   /** The cluster's code (`CLUSTERDOWN`, `NOSPACE`, `WRONGTYPE`, `ERR`, …), or one of this library's. */
   readonly code: string;
-  /** True: nothing was done and nothing will be. */
+  /** True if the call has had no effect and never will, so that it is safe to retry. */
   readonly definite: boolean;
   /** A stable word for programs that says more than `code`. Undefined if there is nothing more to say. */
   readonly reason: string | undefined;

@@ -3,10 +3,10 @@
  * effect once, however often the client has to send it (`PIAZZA ONCE`, protocol O1 to O3).
  *
  *     SET k v  ─►  PIAZZA ONCE 8a…f1 7 1766239200000 SET k v
- *                              writer, number, until when it may be done
+ *                              writer id, sequence number, deadline
  *
- * Redis knows nothing of this, and Piazza numbers no command that concerns several slots. Such commands are sent as they
- * are, and after silence their outcome is not known. This file knows neither connections nor clocks.
+ * Redis does not support this, and Piazza does not support it for commands that span several slots. Such writes are
+ * sent unwrapped, and their outcome is unknown if no reply arrives. This file does no I/O, and reads no clock.
  */
 import { isNotNumbered } from '../redis/commands/piazza/once.ts';
 import type { Reply } from '../common/reply.ts';
@@ -21,7 +21,10 @@ export interface Writer {
 /** Added to a write's deadline, to allow for clock skew and for the duration of the last attempt. */
 const MARGIN_MS = 30_000;
 
-/** The longest retry period. With `MARGIN_MS` on both sides, it is the most that a server accepts. */
+/**
+ * The longest time for which a write is retried. Adding twice `MARGIN_MS` gives the furthest deadline that servers
+ * accept.
+ */
 const RETRY_MS_MAX = 60_000;
 
 export class Numbering {
@@ -55,7 +58,7 @@ export class Numbering {
   mayGoOn(refusal: string, words: Words, now: number): boolean {
     const time = /^NOTONCE (\d+) /.exec(refusal)?.[1];
     if (time !== undefined) this.learn(Number(time), now);
-    // Only this refusal is remembered; any other may be temporary.
+    // Remember commands that can never be numbered. Other refusals may be temporary.
     if (isNotNumbered(refusal)) this.#plain.add(nameOf(words));
     return time !== undefined;
   }

@@ -1,6 +1,4 @@
-/**
- * Turns the outcome of an operation into the error for its caller. Whether it is definite was decided in `session.ts`.
- */
+/** Converts the outcome of a failed operation, as decided in `session.ts`, into the error that the caller gets. */
 import { withCause } from '../common/fault.ts';
 import { unreachable } from '../common/invariant.ts';
 import {
@@ -31,7 +29,7 @@ export function errorOf(outcome: Exclude<Outcome, { readonly kind: 'answer' }>):
   }
 }
 
-/** The server's text, or why the connection failed. Either begins with the reason, as the server's does. */
+/** The message of an `UncertainError`: the server's text, or why the connection failed. Both start with `reason`. */
 const uncertainText = ({ reason, why }: Outcome & { readonly kind: 'uncertain' }): string =>
   codeOf(why) === 'UNCERTAIN'
     ? detailOf(withCause(why))

@@ -9,9 +9,9 @@
  *     read, numbered write │ again          │ again              │ again           │ give up        │ again
  *     write                │ again          │ UNCERTAIN          │ again           │ give up        │ UNCERTAIN
  *
- * "Soon" stands for the faults in `src/common/fault.ts` that are definite and whose advice is to try again. The table
- * has no exception for writes that look harmless: sending one again could undo what another client has written in
- * between.
+ * "Soon" stands for the errors in `src/common/fault.ts` that guarantee that nothing was done, and whose advice is "try
+ * again soon". The table has no exception for writes that look idempotent: resending one could overwrite what another
+ * client has written in between.
  *
  * Time and addresses are the business of `session.ts`.
  */

@@ -9,7 +9,9 @@ import { EMPTY } from '../common/util/empty.ts';
 export type FoundKey = Pick<KeyRecord, 'key' | 'expiresAtMs'> &
   (
     | { readonly value: Buffer; readonly collection?: undefined }
-    /** A hash, a list, a set or a sorted set. A JSON document is a collection of one text. */
+    /**
+     * A hash, a list, a set or a sorted set. A JSON document appears as a collection with a single element, its text.
+     */
     | { readonly value?: undefined; readonly collection: Collection }
   );
 
@@ -36,7 +38,7 @@ export function scanPageOf(reply: Reply): ScanPage | undefined {
   return { cursor: cursor.toString('latin1'), records };
 }
 
-/** Undefined if it is a collection of a later version. */
+/** Decodes a record. Returns undefined for a collection in a format that only a later version knows. */
 function foundIn({ isCollection, value, ...about }: KeyRecord): FoundKey | undefined {
   if (isCollection !== true) return { ...about, value };
   const collection = decodeCollection(value);
@@ -48,7 +50,7 @@ function shown(collection: Collection): Collection {
   return asText === undefined ? collection : { ...collection, texts: [asText.textOf(collection.texts)] };
 }
 
-/** The record of a collection that a scan has found. */
+/** Encodes a collection from a scan back into its stored form. */
 export function recordOfFound(collection: Collection): Buffer {
   const { texts } = collection;
   const elements = typeNamed(collection.type).asText?.elementsOf(texts[0] ?? EMPTY);

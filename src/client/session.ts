@@ -1,5 +1,5 @@
 /**
- * A session: one operation, with as many attempts at as many addresses as it takes.
+ * The retry state machine of one client operation (a "session"), which may take several attempts at several addresses.
  *
  *                begin            not sent, may be repeated
  *      (idle) ──────────► trying ──────────────────────────► waiting
@@ -15,7 +15,7 @@
  * could be taken for one that was not, and be repeated.
  *
  * Invariants
- *   1. At most one attempt is under way. Later news of an earlier one is ignored.
+ *   1. At most one attempt is under way. Late events from earlier attempts are ignored.
  *   2. `settle` happens exactly once, no later than the first tick at or after the deadline.
  *   3. Once any byte of an unnumbered write was sent, the write is retried only after a refusal that says that
  *      nothing was done.
@@ -30,7 +30,7 @@ import type { Outcome } from './outcome.ts';
 import { backOffMs, doubtIn, judge, type Manner, movedTo, type Trouble } from './retry.ts';
 
 export interface Config {
-  /** At least one. */
+  /** The server addresses to try ("contact points"). Must not be empty. */
   readonly contacts: readonly Address[];
   readonly manner: Manner;
   readonly deadline: Instant;
@@ -101,10 +101,13 @@ const CONNECT_TIMEOUT_MS = 1_000;
  */
 const ANSWER_TIMEOUT_MS = 2_000;
 
-/** MOVED answers that are followed at once: one for an outdated contact point, one for a change of the view. */
+/**
+ * The number of MOVED redirects that are followed without back-off: one from the contact point to the key's owner, and
+ * one more in case the owner has just changed.
+ */
 const SWIFT_HOPS_MAX = 2;
 
-/** After more than this, two servers are sending us back and forth. ioredis and redis-cli stop at 16 as well. */
+/** The limit on MOVED redirects, to break redirect loops. ioredis and redis-cli also stop at 16. */
 export const HOPS_MAX = 16;
 
 export function init(config: Config): State {
@@ -166,7 +169,7 @@ function onAnswered(state: State, reply: Reply, now: Instant): readonly Effect[]
 function onMoved(state: State, target: string, text: string, now: Instant): readonly Effect[] {
   const { stage } = state;
   invariant(stage.kind === 'trying', 'only what is tried can be moved');
-  // An empty host stands for the present one, with another port.
+  // An empty host in MOVED means the same host as in this attempt.
   const to = parseRedisAddress(target, stage.to.host);
   state.hops += 1;
   state.last = { kind: 'refused', text };
@@ -195,8 +198,8 @@ function onTrouble(state: State, trouble: Trouble, told: string, now: Instant): 
   if (verdict === 'give-up') return finish(state, { kind: 'refused', text: told });
 
   state.last = outcomeOf(trouble, told);
-  // If one contact point cannot be reached or does not answer, another one may. A refusal concerns the partition, so
-  // all would give it, and only waiting can help.
+  // If a contact point is unreachable or silent, try the next at once. A refusal concerns the partition, so every
+  // server would refuse too, and only a back-off helps.
   const another = state.turned < state.config.contacts.length;
   if (trouble.kind !== 'refused' && another) return turnToContact(state, now);
   if (trouble.kind === 'not-sent' && state.config.failFast === true) return finish(state, state.last);
@@ -247,7 +250,9 @@ function onDeadline(state: State): readonly Effect[] {
   return [...gone, ...finish(state, { kind: 'uncertain', reason: 'slave-silent', why })];
 }
 
-/** An earlier reason says more than "no connection in time". */
+/**
+ * The outcome if the deadline passes while connecting. An earlier attempt's failure is preferred as more informative.
+ */
 const unreached = ({ last, attempt }: State, at: string): Outcome =>
   attempt > 1 ? last : { kind: 'unreachable', why: `${at}: no connection in time` };
 
@@ -287,8 +292,8 @@ function waitFor(state: State, to: Address | undefined, now: Instant): readonly 
 }
 
 /**
- * How long to wait for an answer. A read can be sent to another server, so a silent one gets half of the remaining
- * time at most. A write that is not numbered can only wait.
+ * The deadline for a reply. A read or numbered write can be retried at another server, so a silent server gets at most
+ * half of the remaining time. An unnumbered write cannot be retried, and so waits until the session's deadline.
  */
 function answerDeadline({ config, hops, silences }: State, now: Instant): Instant {
   const elsewhere = config.contacts.length > 1 || hops > 0;
@@ -305,7 +310,7 @@ function finish(state: State, outcome: Outcome): readonly Effect[] {
   return [{ kind: 'settle', outcome: state.doubt === undefined ? outcome : inDoubt(outcome, state.doubt) }];
 }
 
-/** What becomes of a write if an earlier attempt may have been done. */
+/** Turns a failed write's outcome into `uncertain`, because an earlier attempt may have taken effect. */
 function inDoubt(outcome: Outcome, reason: UncertainReason): Outcome {
   if (outcome.kind === 'refused') return { kind: 'uncertain', reason, why: outcome.text };
   if (outcome.kind === 'unreachable' || outcome.kind === 'timed-out')

@@ -1,2 +1,2 @@
-/** A command, as the words that are sent. */
+/** A command as a list of words: its name, followed by its arguments. */
 export type Words = readonly (string | Buffer)[];

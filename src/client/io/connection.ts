@@ -1,15 +1,15 @@
 /**
  * A TCP connection to a server that speaks RESP. Commands are sent in order, and replies come back in the same order.
  *
- * Many operations share a connection. Each has an *exchange* in its queue, which is told `sent` before the first byte
- * is handed to the system, and then exactly one of `answered` and `broken`. So `broken` without `sent` means that no
- * byte was sent. An exchange that was forgotten is told nothing more.
+ * Many operations share a connection. Each queued command has an `Exchange`, a set of callbacks. `sent` is called
+ * before the first byte is written, and then exactly one of `answered` and `broken`. So `broken` without `sent` means
+ * that no byte was sent. A cancelled exchange gets no further calls.
  *
  * A connection that was too slow is *retired*: it takes no new exchanges, and closes after its last one. Retries,
  * deadlines and MOVED are the business of `session.ts`.
  *
- * At most EXCHANGES_MAX exchanges may be unanswered, and UNSENT_BYTES_MAX may wait for the system. Beyond that an
- * exchange is broken at once, unsent, and the session tries again soon.
+ * At most EXCHANGES_MAX commands may be unanswered, and UNSENT_BYTES_MAX bytes buffered. Beyond that, a new command
+ * fails at once with `broken`, without being sent, and the session retries it soon.
  */
 import { Deque } from '../../common/util/deque.ts';
 import { invariant } from '../../common/invariant.ts';
@@ -20,7 +20,7 @@ import { encodeCommand } from '../../redis/protocol/writer.ts';
 import type { Address } from '../../common/address.ts';
 import type { Words } from '../words.ts';
 
-/** If ten thousand commands are unanswered on one socket, the server hangs, or the caller does not wait for answers. */
+/** The limit on unanswered commands. Reaching it means that the server hangs, or the caller does not await replies. */
 const EXCHANGES_MAX = 10_000;
 
 /** The maximum bytes buffered for sending, not counting the last command. */
@@ -45,7 +45,7 @@ type Stage = 'connecting' | 'open' | 'closed';
 export class Connection {
   readonly address: Address;
   readonly #wire: ClientConnection;
-  /** Before the connection is open: exchanges that wait for it. After that: those that were sent. */
+  /** While connecting, the commands that wait to be sent. Once open, the commands that wait for their replies. */
   readonly #pending = new Deque<Pending>();
   #stage: Stage = 'connecting';
   #retired = false;
@@ -72,7 +72,7 @@ export class Connection {
     return this.#awaited === 0;
   }
 
-  /** Begins an exchange. Returns a function that makes the connection forget it. */
+  /** Sends or queues a command. Returns a function that cancels the exchange. */
   ask(words: Words, exchange: Exchange): () => void {
     const refusal = this.#refusal();
     if (refusal !== undefined) {
@@ -149,7 +149,7 @@ export class Connection {
       return false;
     }
     const { exchange } = pending;
-    // The caller has given up, but the reply still belongs to this command.
+    // The caller has given up, so the reply is discarded.
     if (exchange === undefined) return true;
     pending.exchange = undefined;
     exchange.answered(decodeReply(raw));

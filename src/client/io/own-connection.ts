@@ -1,4 +1,4 @@
-/** Commands that cannot go over the connections that calls share. */
+/** Runs commands, such as SUBSCRIBE, that need a dedicated connection instead of one from the client's shared pool. */
 import type { ConnectionOptions } from 'node:tls';
 
 import { parseRedisAddress } from '../../common/address.ts';
@@ -24,7 +24,7 @@ export interface Connector {
 }
 
 /**
- * All replies of the first server that answers, until the world's signal aborts.
+ * Yields all replies of the first server that answers, until `world.signal` aborts.
  *
  * @throws RefusedError for an error reply; UnreachableError if none answers, or when the connection ends.
  */

@@ -9,13 +9,15 @@ import { type Address, formatAddress } from '../../common/address.ts';
 import type { Entry } from '../../redis/protocol/io/client-connection.ts';
 import { Connection } from './connection.ts';
 
-/** More than the slaves of one cluster. It matters only if MOVED answers keep naming new addresses. */
+/**
+ * The limit on pooled connections. No cluster has this many slaves, so it matters only if MOVED keeps naming new ones.
+ */
 const CONNECTIONS_MAX = 256;
 
 export class Pool {
-  /** In the order of opening. */
+  /** The connections by address, oldest first. */
   readonly #connections = new Map<string, Connection>();
-  /** Retired connections that still have exchanges. These all have deadlines, so the connection will close. */
+  /** Retired connections that still have unanswered commands. Every command has a deadline, so each will close. */
   readonly #leaving = new Set<Connection>();
 
   readonly #entry: Entry;
@@ -35,7 +37,7 @@ export class Pool {
     return opened;
   }
 
-  /** The connection was too slow. The next request for its address opens a new one. */
+  /** Stops using a connection that was too slow. The next request for its address opens a new one. */
   retire(connection: Connection): void {
     const name = formatAddress(connection.address);
     if (this.#connections.get(name) === connection) this.#connections.delete(name);

@@ -1,6 +1,6 @@
 /**
- * One command over a connection of its own, and all replies that follow: for SUBSCRIBE and MONITOR, and for what would change a
- * connection that calls share. There is one attempt.
+ * Sends one command over a dedicated connection, without retries, and streams all replies. Used for SUBSCRIBE, MONITOR,
+ * and other commands that would change the state of a shared connection.
  */
 import type { Address } from '../../common/address.ts';
 import { Deque } from '../../common/util/deque.ts';

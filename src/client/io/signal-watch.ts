@@ -14,7 +14,7 @@ interface Watch {
 }
 
 export class SignalWatch {
-  /** Only signals of calls that are under way. */
+  /** The signals that have calls in progress. An entry is removed with its last call. */
   readonly #watches = new Map<AbortSignal, Watch>();
 
   /** Returns a function that removes the call. */
