@@ -50,7 +50,7 @@ export function scanMoverIn(context: Context, options: MoveInOptions): ScanMover
       signal,
       isIndexSkipped: skippingIndexes(options.skip),
     });
-    return { source, target: new StoreDestination(own, writer) };
+    return { source, target: new StoreDestination(own, writer, skippingIndexes(options.skip)) };
   });
 }
 
@@ -71,7 +71,7 @@ export function scanMoverOut(context: Context, options: MoveOutOptions): ScanMov
       signal,
       awaitLastReports: () => markers.awaitReports(fenceId),
     });
-    return { source, target: new StoreDestination(other, writer) };
+    return { source, target: new StoreDestination(other, writer, skippingIndexes(options.skip)) };
   });
 }
 

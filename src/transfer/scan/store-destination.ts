@@ -11,9 +11,10 @@ import { keyText } from '../key-text.ts';
 import type { Destination, Pages } from './ends.ts';
 import { type Dialect, replacementOf } from './replacing.ts';
 import { type CatalogItem, ALL_INDEXES, isUnread } from '../../redis/rdb/indexes/catalog-item.ts';
-import { SKIP_ADVICE } from '../indexes/fitness.ts';
+import { SKIP_ADVICE, withoutSkipped } from '../indexes/fitness.ts';
 import { changesBetween } from '../indexes/differences.ts';
 import { refusalText } from '../indexes/loading.ts';
+import type { IsSkipped } from '../skipped-keys.ts';
 
 export interface KeyCommand {
   readonly key: Key;
@@ -35,10 +36,13 @@ export interface Writer {
 export class StoreDestination implements Destination {
   readonly #store: Store;
   readonly #writer: Writer;
+  /** The target keeps its own indexes of the names that `--skip-index` matches. */
+  readonly #isIndexSkipped: IsSkipped;
   /** The search indexes and aliases as last copied. Remembered because a Redis may be unable to list its aliases. */
   #copied: readonly CatalogItem[] = [];
 
-  constructor(store: Store, writer: Writer) {
+  constructor(store: Store, writer: Writer, isIndexSkipped: IsSkipped = () => false) {
+    this.#isIndexSkipped = isIndexSkipped;
     this.#store = store;
     this.#writer = writer;
   }
@@ -80,7 +84,8 @@ export class StoreDestination implements Destination {
     const before = await this.#store.catalog([...this.#copied, ...items]);
     // If the target does not list its indexes, assume that it has what was last copied.
     const isHidden = before.some((item) => isUnread(item) && item.name === ALL_INDEXES);
-    for (const command of changesBetween(isHidden ? this.#copied : before, items)) {
+    const present = isHidden ? this.#copied : withoutSkipped(before, this.#isIndexSkipped);
+    for (const command of changesBetween(present, items)) {
       const error = await this.#writer.changeIndex(command);
       if (error !== undefined)
         throw new RefusedError(
