@@ -3,7 +3,7 @@
  * overtakes the search, and the search may begin anew after a failover.
  */
 import { fault } from '../../common/fault.ts';
-import type { Reply } from '../../common/reply.ts';
+import { type Reply, Failure } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
 import type { CommandSpec } from '../commands/registry.ts';
@@ -20,6 +20,10 @@ const POLL_MS = 20;
 const PLUS = 0x2b;
 
 const notReady = fault('TRYAGAIN', 'the index is still being built, or busy with other long queries');
+
+const cutShort = new Failure(
+  'ERR the index is being rebuilt, and only some of its documents are deleted: repeat the command',
+);
 
 interface SteppingDeps {
   readonly clock: Clock;
@@ -39,10 +43,13 @@ interface Running<C> {
 export class Stepping<C extends { readonly connection: BlockingClient; readonly isServer: boolean }> {
   readonly #router: Pick<Router<C>, 'ask'>;
   readonly #deps: SteppingDeps;
+  /** Whether CLIENT PAUSE is in force. */
+  readonly #isPaused: () => boolean;
   readonly #clients = new Set<BlockingClient>();
   #commands = 0;
 
-  constructor(router: Pick<Router<C>, 'ask'>, deps: SteppingDeps) {
+  constructor(router: Pick<Router<C>, 'ask'>, deps: SteppingDeps, isPaused: () => boolean) {
+    this.#isPaused = isPaused;
     this.#router = router;
     this.#deps = deps;
   }
@@ -73,6 +80,10 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
   #send(running: Running<C>, progress: string): void {
     const { client, spec, args, token, ticket } = running;
     if (!this.#clients.has(client.connection)) return;
+    if (spec.kind === 'write' && this.#isPaused()) {
+      running.workedAt = this.#deps.clock.now();
+      return this.#goOn(running, { kind: 'wait', progress });
+    }
     const answer = (reply: Reply): void => {
       const interim = interimIn(reply);
       if (interim === undefined) this.#end(running, () => ticket.answer(reply));
@@ -86,8 +97,9 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
   #goOn(running: Running<C>, { kind, progress }: Interim): void {
     const { clock } = this.#deps;
     if (kind === 'work') running.workedAt = clock.now();
+    const hasWritten = running.spec.kind === 'write' && progress !== '';
     if (clock.now() - running.workedAt > WAIT_MS_MAX)
-      this.#end(running, () => running.ticket.answer(notReady));
+      this.#end(running, () => running.ticket.answer(hasWritten ? cutShort : notReady));
     else clock.after(kind === 'wait' ? POLL_MS : 0, () => this.#send(running, progress));
   }
 

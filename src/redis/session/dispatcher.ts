@@ -112,7 +112,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.scanBook = new ScanBook(1 + Math.floor(random() * 2 ** 31));
     this.#aclGuard = new AclGuard(accounts, dataset, clock, this);
     this.#migrations = options.migrating && new Migrations(role, { clock, ...options.migrating });
-    this.#stepping = new Stepping(role, options);
+    this.#stepping = new Stepping(role, options, () => this.pause.isOn);
     this.#unknown = new UnknownCommands({
       role,
       server: this,

@@ -71,6 +71,25 @@ describe('the indexes of a table', () => {
     expect(slave.say(`FT.SEARCH i w'${'a?'.repeat(600)}' DIALECT 2`)[0]).to.match(/^-LIMIT a wildcard/);
   });
 
+  for (const [type, value] of [
+    ['TAG NOINDEX', `["${'a'.repeat(200_000)}"]`],
+    ['VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2', `[${Array(3_000).fill('[1]').join()}]`],
+  ])
+    it(`refuse a document that is too large in many fields of ${type}`, () => {
+      const slave = new SearchingSlave({ sliceSteps: Infinity });
+      const fields = Array.from({ length: 100 }, (_, n) => `$[*] AS f${n} ${type}`).join(' ');
+      slave.say(`FT.CREATE i ON JSON SCHEMA ${fields}`, `JSON.SET d $ ${value}`, COUNT);
+      expect(slave.say('FT.INFO i')[0]).to.include('LIMIT the indexed values of a document');
+    });
+
+  it('stop reading a document whose vector is in too many fields', () => {
+    const slave = new SearchingSlave({ sliceSteps: Infinity });
+    const type = 'VECTOR FLAT 6 TYPE FLOAT64 DIM 32768 DISTANCE_METRIC L2';
+    const fields = Array.from({ length: 300 }, (_, n) => `v AS f${n} ${type}`).join(' ');
+    slave.say(`FT.CREATE i SCHEMA ${fields}`, `HSET d v ${'0'.repeat(8 * 32_768)}`, COUNT);
+    expect(slave.say('FT.INFO i')[0]).to.include('LIMIT an index reads at most 64 MiB');
+  });
+
   describe('with long texts', () => {
     const TEXTS = 'FT.CREATE i PREFIX 1 d: SCHEMA t TEXT';
     const textOf = (name: string, words: number): string =>
@@ -169,6 +188,38 @@ describe('the indexes of a table', () => {
     slave.slave.bench.now += 30_000;
     slave.turn();
     expect(slave.say(COUNT)).to.deep.equal(['*1 :5']);
+  });
+
+  it('do not unload one for the garbage of another', () => {
+    const slave = new SearchingSlave({ sliceSteps: Infinity, indexMemoryBytes: 2_000_000 });
+    slave.state.host.limits.search.garbageBytes = Infinity;
+    slave.say(
+      'FT.CREATE i PREFIX 1 d: SCHEMA t TAG SORTABLE',
+      'FT.CREATE hot PREFIX 1 h: SCHEMA t TAG SORTABLE',
+    );
+    slave.say(`HSET d:1 t ${'x'.repeat(1_100_000)}`, `HSET h:1 t ${'y'.repeat(20_000)}`, COUNT);
+    for (let turn = 0; turn < 60; turn += 1)
+      expect(slave.say('HINCRBY h:1 n 1', 'FT.SEARCH hot * LIMIT 0 0', COUNT).slice(1)).to.deep.equal([
+        '*1 :1',
+        '*1 :1',
+      ]);
+  });
+
+  it('load an unloaded one when the others have shrunk', () => {
+    const slave = new SearchingSlave({ sliceSteps: Infinity, indexMemoryBytes: 2_000_000 });
+    slave.say(
+      'FT.CREATE i PREFIX 1 d: SCHEMA t TAG SORTABLE',
+      'FT.CREATE j PREFIX 1 j: SCHEMA t TAG SORTABLE',
+    );
+    slave.say(`HSET j:1 t ${'y'.repeat(900_000)}`, 'FT.SEARCH j * LIMIT 0 0');
+    slave.turn();
+    slave.write(`HSET d:1 t ${'x'.repeat(1_100_000)}`);
+    expect(slave.say(COUNT)[0]).to.match(/^-LIMIT/);
+    slave.write('DEL j:1');
+    for (let turn = 0; turn < 5; turn += 1) slave.turn();
+    slave.slave.bench.now += 30_000;
+    slave.turn();
+    expect(slave.say(COUNT)).to.deep.equal(['*1 :1']);
   });
 
   it('answer KEYS under their prefixes without a scan, for keys of any type', () => {

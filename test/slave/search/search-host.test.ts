@@ -48,6 +48,18 @@ describe('a search', () => {
       expect(slave.state.search.pool.bytes).to.equal(0);
     });
 
+  for (const query of [
+    'SEARCH i * LIMIT 0 30',
+    'SEARCH i * SORTBY t LIMIT 0 1',
+    'SEARCH i * SCORER HAMMING LIMIT 0 1',
+    'AGGREGATE i * LOAD 1 t GROUPBY 1 @t',
+  ])
+    it(`can pause after each document that FT.${query} reads`, () => {
+      const slave = new SearchingSlave({ sliceSteps: 25 });
+      slave.say(`${CREATE} t TAG`, ...documents(30), COUNT);
+      expect([slave.client().say(`FT.${query}`), slave.state.search.jobs.size]).to.deep.equal([[], 1]);
+    });
+
   it('leaves nothing behind when its client has gone', () => {
     const slave = indexed(200);
     const { jobs, pool } = slave.state.search;
@@ -183,6 +195,26 @@ describe('FT.DROPINDEX DD', () => {
       ':2',
       '*0',
     ]);
+  });
+
+  it('spares the documents that SWAPDB brings', () => {
+    const slave = indexed(2_100, { sliceSteps: Infinity });
+    const client = slave.client();
+    slave.say('SELECT 1', 'HSET d:other n 1');
+    client.say('FT.DROPINDEX i DD');
+    slave.write('SWAPDB 0 1');
+    expect([...slave.hear(client, 1), ...slave.say('EXISTS d:other')].join()).to.match(
+      /^-ERR .* swapped.*,:1$/,
+    );
+  });
+
+  it('deletes nothing during CLIENT PAUSE', () => {
+    const slave = indexed(2_100, { sliceSteps: Infinity });
+    const client = slave.client();
+    client.say('FT.DROPINDEX i DD');
+    slave.write('CLIENT PAUSE 1000 WRITE');
+    for (let turn = 0; turn < 5; turn += 1) slave.turn();
+    expect([...slave.say('DBSIZE'), ...slave.hear(client, 1)]).to.deep.equal([':52', '+OK']);
   });
 
   it('spares another index that its alias has come to mean', () => {

@@ -117,6 +117,7 @@ export class Documents {
   }
 
   #documentOf(result: Result): SearchDocument {
+    this.#budget.endStep();
     return (result.document ??= this.#snapshot.documentOf(result.row));
   }
 }

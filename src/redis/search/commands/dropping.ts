@@ -23,7 +23,7 @@ import { isVisible } from '../index/visible-rows.ts';
 const BATCH = { keys: 2_048, bytes: 4 << 20 };
 
 const CHANGED = searchError(
-  'ERR the index was changed while its documents were being deleted: some of them are gone',
+  'ERR the index was changed, or its database swapped, while its documents were being deleted: some of them are gone',
 );
 
 export const ftDrop: SearchCommand = (call) => {
@@ -53,8 +53,8 @@ function dropDefinition({ writeSet }: Call, { definition: { name } }: Target): R
 
 function dropWithDocuments(call: Call, target: Target): Reply {
   const { step, host } = call;
-  // Between two steps the name may come to mean another index, whose documents must stay.
-  const version = `${checksum(target.record)}`;
+  // Between two steps the name may come to mean another index, or SWAPDB may bring other data. Those documents must stay.
+  const version = `${checksum(target.record)}-${call.writeSet.databaseMap.stored(0)}`;
   if (step !== undefined && step.progress !== '' && step.progress !== version) throw CHANGED;
   const moment = momentOf(call, target);
   if (!(moment instanceof Moment)) return moment;

@@ -49,6 +49,11 @@ export class Budget {
     this.#stepBytes += bytes;
   }
 
+  /** Makes the query yield after the current result. */
+  endStep(): void {
+    this.#stepBytes += BYTES_PER_STEP;
+  }
+
   /** Counts a value that comes from a document. */
   loaded(value: Value | undefined): Value | undefined {
     this.spend(LOADING_BYTES + weightOf(value));

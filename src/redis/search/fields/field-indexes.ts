@@ -24,6 +24,7 @@ import { SortValues } from './sort-values.ts';
 import { TagIndex } from './tag-index.ts';
 import { type Reading, ValueReader } from './values.ts';
 import type { Work } from '../work.ts';
+import { metered } from './metered-document.ts';
 
 export interface Stemming {
   readonly work: Work;
@@ -44,7 +45,7 @@ interface Draft {
   readonly texts: { field: TextField; values: readonly Buffer[] }[];
   readonly additions: (() => void)[];
   records: number;
-  /** The size of the values to index, which `DOCUMENT_MIB_MAX` limits. */
+  /** The size of the decoded values, which `DOCUMENT_MIB_MAX` limits. */
   bytes: number;
   language: string;
   score: number;
@@ -52,12 +53,17 @@ interface Draft {
 
 /** What V8 needs for the objects of one field's index. */
 const FIELD_BYTES = 1500;
+const RECORD_WEIGHT = 12;
 /** No language has a longer name. */
 const LANGUAGE_BYTES_MAX = 32;
 
-/** All replicas add a document's row without a pause, which can take seconds at this size. Vectors do not count. */
+/** All replicas add a document's row without a pause, which can take seconds at this size. */
 const DOCUMENT_MIB_MAX = 16;
+/** Each value counts with this overhead, and each vector with a fixed size, so the limit also bounds their number. */
 const VALUE_BYTES = 8;
+const VECTOR_BYTES = 64;
+
+const TOO_LARGE = `LIMIT the indexed values of a document have at most ${DOCUMENT_MIB_MAX} MiB`;
 
 const bytesOf = (values: readonly (number | Buffer)[]): number =>
   values.reduce<number>(
@@ -82,6 +88,7 @@ export class FieldIndexes {
   /** Stays empty without SCORE_FIELD. */
   readonly #scores: Column<Float32Array>;
   #records = 0;
+  #valueBytes = 0;
   /**
    * The memory of the field objects is charged when the first document is added, because the constructor must not
    * throw.
@@ -108,6 +115,11 @@ export class FieldIndexes {
     return { terms: this.text.terms, records: this.text.records + this.#records };
   }
 
+  /** An estimate of the memory that the values of all rows take. Unlike the allocated memory, it grows with every row. */
+  get weight(): number {
+    return RECORD_WEIGHT * (this.text.records + this.#records) + this.#valueBytes;
+  }
+
   /**
    * Rows ascend. The row of a document that fails may be used again.
    * @throws Refusal if the memory is exhausted.
@@ -122,6 +134,7 @@ export class FieldIndexes {
     this.text.add(row, draft.texts, draft.language);
     if (this.#scoreReader !== undefined) this.#scores.set(row, draft.score);
     this.#records += draft.records;
+    this.#valueBytes += draft.bytes;
     return undefined;
   }
 
@@ -145,7 +158,16 @@ export class FieldIndexes {
 
   #draftOf(row: number, document: SearchDocument): Draft {
     const { language, score } = this.#definition;
-    return { row, document, texts: [], additions: [], records: 0, bytes: 0, language, score };
+    return {
+      row,
+      document: metered(document),
+      texts: [],
+      additions: [],
+      records: 0,
+      bytes: 0,
+      language,
+      score,
+    };
   }
 
   tags(field: TagField): TagIndex {
@@ -204,6 +226,7 @@ export class FieldIndexes {
         current = field;
         const message = this.#readField(draft, field, reader);
         if (message !== undefined) return { field, message };
+        if (draft.bytes > DOCUMENT_MIB_MAX << 20) return { field, message: TOO_LARGE };
         if (field.flags.has('INDEXMISSING') && !reader.isIn(draft.document))
           draft.additions.push(() => this.#missing.push(field.place, draft.row));
       }
@@ -260,6 +283,7 @@ export class FieldIndexes {
     if (typeof vectors !== 'object') return vectors;
     draft.additions.push(() => this.vectors(field).add(draft.row, vectors));
     draft.records += 1;
+    draft.bytes += (VECTOR_BYTES * vectors.length) / field.dimensions;
     return undefined;
   }
 
@@ -271,9 +295,7 @@ export class FieldIndexes {
   ): string | undefined {
     if (typeof reading !== 'object') return reading;
     const isIndexed = reading.all.length > 0 && !field.flags.has('NOINDEX');
-    if (isIndexed) draft.bytes += bytesOf(reading.all);
-    if (draft.bytes > DOCUMENT_MIB_MAX << 20)
-      return `LIMIT the indexed values of a document have at most ${DOCUMENT_MIB_MAX} MiB`;
+    draft.bytes += bytesOf(reading.all);
     if (isIndexed && field.kind !== 'TEXT') draft.records += field.kind === 'TAG' ? 1 : reading.all.length;
     draft.additions.push(() => {
       this.#sortValues[field.place]?.add(draft.row, reading);

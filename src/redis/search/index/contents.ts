@@ -43,7 +43,6 @@ interface Provisional {
 /** Weights estimate what keys and rows take, to tell which share of the memory is garbage. */
 const KEY_WEIGHT = 32;
 const ROW_WEIGHT = 32;
-const FIELD_RECORD_WEIGHT = 12;
 
 /** A document with more text than so many full records is stemmed in steps. */
 const LONG_TEXT_RECORDS = 4;
@@ -310,7 +309,7 @@ export class Contents {
   /** Returns undefined if the index's FILTER rejects the document. */
   #append(id: number, name: Key, entry: Entry, view: ReadView): number | IndexingFailure | undefined {
     const row = this.end;
-    const { records } = this.fields.figures;
+    const weightBefore = this.fields.weight;
     try {
       const document = documentOf(name, entry, view);
       if (this.#filter?.(name, document) === false) return undefined;
@@ -320,7 +319,7 @@ export class Contents {
       if (!(error instanceof Refusal) || error === this.#pool.refusal) throw error;
       return { field: undefined, message: error.message };
     }
-    const weight = this.#rowWeight + FIELD_RECORD_WEIGHT * (this.fields.figures.records - records);
+    const weight = this.#rowWeight + this.fields.weight - weightBefore;
     this.#keyIds.push(id);
     this.#earlierRows.push(this.#lastRows.at(id));
     this.#lastRows.set(id, row + 1);

@@ -48,13 +48,19 @@ const FAILED = new Refusal(
 );
 
 /**
- * Above this fraction of the memory limit, the largest index is evicted. At the limit itself, so is whichever index is
+ * Above this fraction of the memory limit, one index is evicted. At the limit itself, so is whichever index is
  * growing.
  */
 const FULL_SHARE = 0.9;
 
-/** An evicted index is rebuilt at once if the rebuild may shrink it below this fraction of its size. */
-const REBUILT_SHARE_MAX = 0.75;
+/**
+ * An evicted index is rebuilt at once if that may free the share `ofIndex` of its memory. If that is also the share `ofLimit` of the
+ * memory limit, the index is evicted before larger ones.
+ */
+const RECLAIMED_SHARE_MIN = { ofIndex: 0.25, ofLimit: 0.02 };
+
+const isWorthRebuilding = ({ reclaimableBytes, bytes }: SearchIndex): boolean =>
+  reclaimableBytes > RECLAIMED_SHARE_MIN.ofIndex * bytes;
 
 /**
  * Beyond this backlog, or when a search waits, indexing keeps pace with the writers (Q6), within the two per-turn
@@ -85,10 +91,10 @@ export class Indexes {
   readonly #tree = new PrefixTree<SearchIndex>();
   readonly #busy = new Set<SearchIndex>();
   readonly #unbuilt = new Set<SearchIndex>();
-  /** Unloaded indexes that might fit by now, because a key of theirs was written or another index has gone, and since when. */
+  /** Unloaded indexes that might fit by now, because a key of theirs was written or the others have shrunk, and since when. */
   readonly #worthReloading = new Map<SearchIndex, number | undefined>();
-  /** All other unloaded indexes. */
-  readonly #tooLarge = new Set<SearchIndex>();
+  /** All other unloaded indexes, each with the memory that the rest took when it was unloaded. */
+  readonly #tooLarge = new Map<SearchIndex, number>();
   #pass: Pass | undefined;
 
   constructor(source: IndexSource) {
@@ -170,6 +176,8 @@ export class Indexes {
 
   /** Builds unloaded indexes again that might fit by now. To be called from time to time. */
   reload(nowMs: number): void {
+    for (const [index, bytes] of this.#tooLarge)
+      if (this.#pool.bytes < bytes) this.#noteWorthReloading(index);
     for (const [index, since = nowMs] of this.#worthReloading) {
       this.#worthReloading.set(index, since);
       if (nowMs - since < Math.min(RELOAD_MS.first * 2 ** index.reloads, RELOAD_MS.most)) continue;
@@ -255,20 +263,19 @@ export class Indexes {
       return this.#source.onError(error);
     }
     if (error === OVER_LIMIT) this.#shrink(index);
-    else if (this.#roomBytes < 0 && index.unloaded === undefined) {
-      const loaded = [...this.byName.values()].filter(({ unloaded }) => unloaded === undefined);
-      this.#shrink(loaded.reduce((largest, one) => (one.bytes > largest.bytes ? one : largest), index));
-    }
+    else if (this.#roomBytes < 0 && index.unloaded === undefined) this.#shrink(this.#victim() ?? index);
+  }
+
+  /** The index to evict: the largest one with much garbage, or else the largest of all. */
+  #victim(): SearchIndex | undefined {
+    const loaded = [...this.byName.values()].filter(({ unloaded }) => unloaded === undefined);
+    loaded.sort((one, other) => other.bytes - one.bytes);
+    const gainMin = RECLAIMED_SHARE_MIN.ofLimit * this.#pool.bytesMax;
+    return loaded.find((one) => isWorthRebuilding(one) && one.reclaimableBytes >= gainMin) ?? loaded[0];
   }
 
   #shrink(index: SearchIndex): void {
-    const { isFilled, liveWeight, totalWeight } = index.contents;
-    // Weights are estimates, so with any garbage all growth since the last build may be garbage.
-    const leastBytes = Math.min(
-      index.liveBytes,
-      isFilled && liveWeight < totalWeight ? index.builtBytes : Infinity,
-    );
-    this.#reset(index, leastBytes < REBUILT_SHARE_MAX * index.bytes ? undefined : OVER_LIMIT);
+    this.#reset(index, isWorthRebuilding(index) ? undefined : OVER_LIMIT);
   }
 
   #reset(index: SearchIndex, unloaded: Refusal | undefined): void {
@@ -276,7 +283,7 @@ export class Indexes {
     index.reset();
     index.unloaded = unloaded;
     if (unloaded === undefined) this.#unbuilt.add(index);
-    else this.#tooLarge.add(index);
+    else this.#tooLarge.set(index, this.#pool.bytes);
   }
 
   #drop(index: SearchIndex): void {
@@ -284,7 +291,6 @@ export class Indexes {
     index.close();
     this.#tree.delete(index);
     this.byName.delete(index.definition.name);
-    for (const other of this.#tooLarge) this.#noteWorthReloading(other);
   }
 
   #forget(index: SearchIndex): void {

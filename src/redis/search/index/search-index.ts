@@ -73,6 +73,13 @@ export class SearchIndex {
     return isFilled ? (memory.bytes * liveWeight) / Math.max(1, totalWeight) : memory.bytes;
   }
 
+  /** The most memory that a rebuild may free. Weights are estimates, so with any garbage, all growth since the last build may be garbage. */
+  get reclaimableBytes(): number {
+    const { isFilled, liveWeight, totalWeight } = this.contents;
+    const hasGarbage = isFilled && liveWeight < totalWeight;
+    return this.bytes - Math.min(this.liveBytes, hasGarbage ? this.builtBytes : Infinity);
+  }
+
   get broken(): Contents['broken'] {
     return this.contents.broken ?? this.#compaction?.next.broken;
   }

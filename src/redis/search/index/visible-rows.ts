@@ -28,7 +28,10 @@ export interface VisibleRows {
   keyOf(row: number): Buffer;
   /** The visible row of a key. */
   rowOf(key: string): number | undefined;
-  /** The document of a visible row, in the version that was indexed. Opening one takes some microseconds. */
+  /**
+   * The document of a visible row, in the version that was indexed. Reading one can take from microseconds to a second, so a
+   * query must yield after each document.
+   */
   documentOf(row: number): SearchDocument;
 }
 

@@ -16,9 +16,6 @@ const K1 = Math.fround(1.2);
 const K1_PLUS_ONE = Math.fround(K1 + 1);
 const B = 0.5;
 
-/** The cost of opening a document, in units of reading one plan node. */
-const DOCUMENT_EFFORT = 200;
-
 export function* scoresOf(
   plan: Plan,
   { scorer, payload }: MatchOptions,
@@ -33,10 +30,10 @@ export function* scoresOf(
       scores[place] = snapshot.fields.scoreOf(row);
     });
   } else if (scorer === 'HAMMING') {
-    yield* traversal.visit(rows, (row, place) => {
-      traversal.effort += DOCUMENT_EFFORT + (payload?.length ?? 0);
+    for (const [place, row] of rows.entries()) {
       scores[place] = similarityOf(payload, payloadOf(row, snapshot));
-    });
+      yield;
+    }
   } else if (rows.length > 0 && !isAlwaysZero(scorer, snapshot)) {
     yield* evaluateOptionals(plan, snapshot);
     yield* addStatistics(plan, scorer === 'BM25STD' ? bm25Idf : plainIdf, snapshot);

@@ -9,8 +9,6 @@ import { loaderOf } from './loading.ts';
 import type { SearchRequest } from './search-request.ts';
 import { type Comparison, sortedPlaces } from './sorting.ts';
 
-const KEYS_PER_STEP = 32;
-
 /**
  * If at least this fraction of the matches is requested, sort keys are read so often that they are cached as strings.
  */
@@ -98,7 +96,8 @@ function* kept(keyAt: KeyAt, length: number, { memory }: Snapshot): Work<KeyAt> 
     const value = keyAt(keys.length);
     const key = value === undefined ? undefined : singleOf(value);
     memory.take(weightOf(key));
-    if (keys.push(key) % KEYS_PER_STEP === 0) yield;
+    keys.push(key);
+    yield;
   }
   return (place) => keys[place];
 }

@@ -11,9 +11,6 @@ import type { SearchRequest } from './search-request.ts';
 
 export { parseSearch, type SearchRequest } from './search-request.ts';
 
-/** The search yields each time it has added this many bytes to the reply. */
-const WEIGHT_PER_STEP = 16 * 1024;
-
 interface HeadPart {
   readonly name: HeadName;
   readonly flag?: QueryFlag;
@@ -49,7 +46,6 @@ function* resultsOf(found: Found): Work<ResultList> {
   const names = parts.map(({ name }) => name);
   const results = new ResultList(names, snapshot.memory);
   const reader = request.content && new AttributeReader(request.content, found);
-  let stepEnd = WEIGHT_PER_STEP;
   for (const place of page.places) {
     const row = matches.rows[place] ?? 0;
     const head = parts.map(({ replyOf }) => replyOf(found, row, place));
@@ -60,8 +56,6 @@ function* resultsOf(found: Found): Work<ResultList> {
       if (record === undefined) results.add(head, yield* reader.read(document, row, place));
       else results.addHash(head, record);
     }
-    if (results.weight < stepEnd) continue;
-    stepEnd = results.weight + WEIGHT_PER_STEP;
     yield;
   }
   return results;
