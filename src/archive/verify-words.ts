@@ -18,7 +18,7 @@ export function comparisonText({ partitions, compared, differing }: Comparison):
   return [
     `${compared} of ${counted(partitions, 'partition', 'partitions')} checked against the cluster's digests`,
     ...(differing > 0 ? [counted(differing, 'differs', 'differ')] : []),
-    ...(compared < partitions ? ['it took none of the rest in that time'] : []),
+    ...(compared < partitions ? ['the other partitions have no digest in that period'] : []),
   ].join('; ');
 }
 

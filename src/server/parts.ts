@@ -40,7 +40,7 @@ export interface Parts {
   readonly slave: SlaveConfig & Additions;
 }
 
-const PORTS_OPTION = '--port, from which this one follows';
+const PORTS_OPTION = '--port, from which this port is derived';
 
 /** The machines of `--servers`, each with its port for clients. */
 export const serversOf = ({ servers, port }: ServerConfig): readonly Address[] =>

@@ -130,7 +130,11 @@ function onDrained(state: State): void {
       (replica) => isMember(replica) && !known.some((one) => one.configuration === replica.configuration),
     );
     if (isNeeded)
-      state.extra.push({ kind: 'refused', why: 'others count on its data again', isFinal: false });
+      state.extra.push({
+        kind: 'refused',
+        why: 'this slave has become a member of a partition again',
+        isFinal: false,
+      });
     else state.extra.push({ kind: 'drained' });
   });
 }

@@ -116,7 +116,7 @@ class Load {
   #putPart(record: Item, index: number): Promise<boolean> | boolean {
     const name = nameOf(record);
     if (index !== 0 && (this.#open?.name !== name || this.#open.next !== index)) {
-      this.#complaint = `has part ${index} of a value, but the line before has not the part before`;
+      this.#complaint = `has part ${index} of a value, but the previous line is not its previous part`;
       return false;
     }
     if (index === 0) this.#unfinished.set(name, this.#line);
@@ -144,7 +144,7 @@ class Load {
   async #loadCatalog(): Promise<boolean> {
     const refusal = await loadCatalog(this.#context, this.#catalog.splice(0), 'replace');
     if (refusal !== undefined)
-      this.#complaint = `ends the lines of search, one of which is refused: ${refusal}`;
+      this.#complaint = `ends a run of "search" lines, one of which was refused: ${refusal}`;
     return refusal === undefined;
   }
 

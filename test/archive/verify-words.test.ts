@@ -14,7 +14,7 @@ describe('the words of verify', () => {
       "1 of 1 partition checked against the cluster's digests",
     );
     expect(comparisonText({ partitions: 8, compared: 5, differing: 1 })).to.equal(
-      "5 of 8 partitions checked against the cluster's digests; 1 differs; it took none of the rest in that time",
+      "5 of 8 partitions checked against the cluster's digests; 1 differs; the other partitions have no digest in that period",
     );
   });
 

@@ -237,7 +237,7 @@ describe('the data browser', function () {
       await data.dialog.getByLabel('Type').selectOption('zset');
       await data.dialog.getByLabel('Time to live').fill('500');
       await data.fill({ Name: 'mixed', Member: 'a', Score: '1' });
-      await data.dialog.getByText('such a key already').waitFor();
+      await data.dialog.getByText('This key already exists').waitFor();
       await data.save({ Name: 'made' });
       expect(await redis.zscore('made', 'a')).to.equal('1');
       expect(await redis.ttl('made')).to.be.within(400, 500);

@@ -89,7 +89,7 @@ describe('a JSON document in the data browser', function () {
     expect(await data.refusal()).to.match(/line 1 column 2/);
     await button('Add to $').click();
     await data.fill({ Name: '1', [VALUE]: '0' });
-    expect(await data.refusal()).to.match(/such a member already/);
+    expect(await data.refusal()).to.match(/This member already exists/);
     await button('Open $["2"]').click();
     await data.dialog.waitFor();
     await redis.call('JSON.SET', 'numbers', '$["2"]', '1');

@@ -36,7 +36,7 @@ describe('the numbering of writes', () => {
   it('goes by the time that a server tells when it refuses a number', () => {
     const numbering = begun();
     const words = ['SET', 'k', 'v'];
-    const refusal = `NOTONCE ${NOW + 3_600_000} is the time of its partition, and its time is over; nothing was done`;
+    const refusal = `NOTONCE ${NOW + 3_600_000} is the partition's time, and the write's deadline has passed; nothing was done`;
     expect(numbering.mayGoOn(refusal, words, NOW)).to.equal(true);
     expect(numbering.isPlain(words)).to.equal(false);
     const [, , , , until] = numbering.numbered(words, numbering.take(), { now: NOW, timeoutMs: 3_000 });

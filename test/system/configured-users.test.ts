@@ -142,7 +142,7 @@ describe('the users of the configuration', function () {
       await until('it is safe', async () => (await server.get('/safez')).status === 200);
 
     fileWith(second.host, 'user other on >p +@all');
-    expect(await ask(second, 'AUTH pw', 'ACL LOAD')).to.match(/^OK ERR the users file is another/);
+    expect(await ask(second, 'AUTH pw', 'ACL LOAD')).to.match(/^OK ERR the users file is different/);
     expect(await ask(first, 'PING', 'AUTH other p')).to.equal('NOAUTH WRONGPASS');
     for (const { host } of servers) fileWith(host, ADMIN + many.join('\n'));
     expect(await ask(second, 'AUTH pw', 'ACL LOAD')).to.equal('OK OK');

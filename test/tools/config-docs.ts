@@ -64,7 +64,7 @@ with their defaults and environment variables. \`run\` and \`forget\` connect wi
 | \`--dir\` | \`dump\`, \`extract\`, \`verify\` | A directory with room for twice the data. |
 | \`--at\` | \`dump\`, \`verify\` | The time to restore or verify. |
 | \`--since\`, \`--until\` | \`changes\` | The period to show. |
-| \`--for\` | \`dump\`, \`extract\` | \`redis\` or \`valkey\`: who is to load the dump, if hash fields expire. |
+| \`--for\` | \`dump\`, \`extract\` | \`redis\` or \`valkey\`: the server that will load the dump; matters only if hash fields expire. |
 `;
 
 const settingsOf = (name: keyof typeof programs): readonly Setting[] =>

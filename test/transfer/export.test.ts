@@ -48,7 +48,7 @@ describe('a JSON document in an export', () => {
   });
 
   it('is refused unless it is valid', () => {
-    expect(imported(lineWith('[1,]'))).to.contain('is no JSON document: trailing comma');
+    expect(imported(lineWith('[1,]'))).to.contain('is not a JSON document: trailing comma');
     expect(imported(lineWith({ a: 1 }))).to.contain('must be a string');
     expect(imported(partText({ ...ABOUT, value: documentRecord('[') }, 0))).to.contain(
       'is a part that is damaged',

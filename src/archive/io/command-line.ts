@@ -34,7 +34,11 @@ const RUN_OPTIONS = {
   keep: { ...valued('how far back the archive can restore'), default: '7d' },
   'base-every': { ...valued('the time from one base backup to the next'), default: '1d' },
   'spool-max': { ...valued('how much may wait in the spool'), default: '1gb' },
-  'log-format': { choices: ['text', 'json'], default: 'text', describe: 'of the lines on standard error' },
+  'log-format': {
+    choices: ['text', 'json'],
+    default: 'text',
+    describe: 'the format of the log on standard error',
+  },
   ...BUCKET_OPTIONS,
   ...CONNECTION_OPTIONS,
 } as const;
@@ -49,14 +53,14 @@ const DUMP_OPTIONS = {
   at: { ...valued('the time, with a zone: 2026-12-26T14:03:11Z'), defaultDescription: 'the latest' },
   for: {
     choices: ['redis', 'valkey'],
-    describe: 'who is to load it, if hash fields expire; Piazza loads both',
+    describe: 'the server that will load the dump; matters only if hash fields expire, and Piazza loads both',
   },
   dir: SCRATCH,
 } as const;
 
 const CHANGES_OPTIONS = {
   since: { ...valued('a time with a zone: 2026-12-26T14:00Z'), defaultDescription: 'the last ten minutes' },
-  until: valued('likewise'),
+  until: valued('the end of the period, in the same format as --since'),
 } as const;
 
 const VERIFY_OPTIONS = { at: valued('only what a dump of this time needs'), dir: SCRATCH } as const;
@@ -140,7 +144,7 @@ function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
     )
     .command(
       'changes',
-      'Show how many keys were written and deleted in each second; a dump of that time has none of it',
+      'Show how many keys were written and deleted in each second; a dump at a listed time excludes those changes',
       { ...READ_OPTIONS, ...CHANGES_OPTIONS },
       async (words) =>
         verdict(await changes(readerOf(words), timeOf('since', words.since), timeOf('until', words.until))),

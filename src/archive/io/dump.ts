@@ -85,8 +85,9 @@ function write(
 ): Promise<Made> {
   const { tables, settings } = replay;
   const complain = (line: string): void => reader.world.complain(line);
-  if (settings.users === undefined) complain('the dump is without users: the archiver might not read them');
+  if (settings.users === undefined)
+    complain('the dump is without users: the archiver was not allowed to read them');
   if (settings.libraries === undefined)
-    complain('the dump is without functions: the archiver might not read them');
+    complain('the dump is without functions: the archiver was not allowed to read them');
   return writeTables(reader, sink, { store, tables, at, family, ...settings });
 }

@@ -126,7 +126,7 @@ export class Gateways {
       if (!(error instanceof RefusedError) || !UNKNOWN.test(error.message)) throw error;
       throw new RefusedError(
         'ERR',
-        'that server is no piazza-server or gateway, or is too old for an archive',
+        'that server is not a piazza-server or gateway, or is too old for an archive',
       );
     });
     const view = Buffer.isBuffer(reply) ? decodeArchiveView(reply.toString()) : undefined;

@@ -36,7 +36,7 @@ export const BUCKET_OPTIONS = {
   endpoint: valued('the URL of another S3 server than that of AWS (AWS_ENDPOINT_URL)'),
   region: { ...valued('the region of the bucket (AWS_REGION)'), defaultDescription: 'us-east-1' },
   'addressing-style': {
-    ...valued("where the bucket's name stands: path, virtual (in the host's name), or auto"),
+    ...valued("where the bucket's name goes in the URL: path, virtual (in the host's name), or auto"),
     defaultDescription: 'auto',
   },
   'ca-bundle': valued('a PEM file with the authorities that sign the certificate of S3 (AWS_CA_BUNDLE)'),
@@ -85,7 +85,7 @@ function serverOf(words: BucketWords, env: Env): S3Server {
   const setting = (option: keyof BucketWords, name: string, ...variables: readonly string[]) =>
     words[option] ?? variableIn(env, ...variables) ?? profile.get(name);
   const region = setting('region', 'region', 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? 'us-east-1';
-  if (!/^[\w-]+$/.test(region)) throw new UsageError(`${JSON.stringify(region)} is no region`);
+  if (!/^[\w-]+$/.test(region)) throw new UsageError(`${JSON.stringify(region)} is not a region`);
   const style = setting('addressing-style', 'addressing_style') ?? 'auto';
   const addressingStyle = ADDRESSING_STYLES.find((one) => one === style);
   if (addressingStyle === undefined) throw new UsageError('--addressing-style must be path, virtual or auto');

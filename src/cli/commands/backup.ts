@@ -37,12 +37,13 @@ export const backup: Command = (parser, run) =>
         .option('for', {
           type: 'string',
           requiresArg: true,
-          describe: 'redis or valkey: who is to load it, if hash fields expire; Piazza loads both',
+          describe:
+            'redis or valkey: the server that will load the dump; matters only if hash fields expire, and Piazza loads both',
         })
         .option('rate', {
           type: 'string',
           requiresArg: true,
-          describe: 'read at most so many bytes per second',
+          describe: 'read at most this many bytes per second',
         }),
     ({
       file,

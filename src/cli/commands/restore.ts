@@ -17,7 +17,7 @@ export const restore: Command = (parser, run) =>
         .option('merge', {
           choices: ['keep', 'replace'] as const,
           requiresArg: true,
-          describe: 'the cluster may have keys: keep those that are in the dump, too, or replace them',
+          describe: 'allow a non-empty cluster: keep or replace existing keys that are also in the dump',
         })
         .option('strings-only', {
           type: 'boolean',

@@ -18,7 +18,7 @@ export const childrenSettings = {
     isOptional: true,
     option: 'slave-ports',
     group: 'Slaves',
-    what: 'the ports of these slaves, separated by commas, if not the next ones',
+    what: 'comma-separated ports of these slaves; by default those after --port',
     why: 'One for each slave of --with-slaves, in their order, or a single 0 for all. Their peer ports are 10000 higher.',
   },
   restartAfterMs: {

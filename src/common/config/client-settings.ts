@@ -21,7 +21,7 @@ export const clientSettings = {
     min: 0,
     max: DATABASES_MAX - 1,
     what: 'the database for commands on keys',
-    why: 'As with Redis. Backups and exports take all of them.',
+    why: 'As with Redis. Backups and exports always cover all databases.',
   },
   user: {
     kind: 'text',
@@ -94,7 +94,7 @@ export const clientSettings = {
     option: 'tls-key',
     group: 'Network',
     what: 'private key file (PEM) of --tls-cert',
-    why: 'Both are needed.',
+    why: 'Required with --tls-cert.',
   },
   json: {
     kind: 'flag',

@@ -167,7 +167,7 @@ export const coordinationSettings = {
     max: 3_600_000,
     unit: 'ms',
     what: 'ms to wait for a dead slave before its replicas are rebuilt elsewhere',
-    why: 'The duration of a restart avoids needless rebalancing, at the cost of one replica meanwhile.',
+    why: 'Set it to the duration of a restart to avoid needless rebalancing; partitions have one replica fewer meanwhile.',
   },
   handBackGraceMs: {
     kind: 'integer',

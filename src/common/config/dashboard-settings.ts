@@ -18,6 +18,6 @@ export const dashboardSettings = {
     group: 'Security',
     max: 16,
     what: 'host name with a dot at which browsers and Prometheus reach the HTTP port; may be repeated',
-    why: 'Other names with a dot are refused, against DNS rebinding.',
+    why: 'Other dotted host names are refused, to prevent DNS rebinding.',
   },
 } as const satisfies Settings;

@@ -108,7 +108,8 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   {
     kind: 'complaint',
     holds: ({ gatewayMode, partitions }) => gatewayMode === 'cluster' || partitions === 1,
-    otherwise: () => '--gateway-mode standalone needs --partitions 1: one Redis takes any keys together',
+    otherwise: () =>
+      '--gateway-mode standalone needs --partitions 1: one Redis allows any combination of keys in a command',
   },
   {
     kind: 'complaint',

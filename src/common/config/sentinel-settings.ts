@@ -21,7 +21,7 @@ export const sentinelSettings = {
     preset: ['mymaster'],
     max: 16,
     what: 'what Sentinel clients call the master; may be repeated',
-    why: 'Some libraries only find names that are set.',
+    why: 'Some client libraries find the master only under a name that is listed here.',
   },
   sentinelPassword: {
     kind: 'text',

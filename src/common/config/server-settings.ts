@@ -30,7 +30,7 @@ export const serverSettings = {
     option: 'bind',
     group: 'Network',
     what: "addresses to listen on; by default this machine's address in --servers, or the loopback ones",
-    why: 'The first also has all other ports. Clients of other machines need a password: see --protected-mode.',
+    why: 'The ports other than the client port listen only on the first address. Clients of other machines need a password: see --protected-mode.',
   },
   port: {
     kind: 'integer',
@@ -130,7 +130,7 @@ export const serverSettings = {
   scriptErrors,
   drainTimeoutMs,
   databases: divisionSettings.databases,
-  allowFlush: { ...allowFlush, preset: 'yes', why: 'Default: They work, as in Redis.' },
+  allowFlush: { ...allowFlush, preset: 'yes', why: 'Default: Both commands are allowed, as in Redis.' },
   scrubIntervalMs,
   salvage,
   compact,

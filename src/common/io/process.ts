@@ -216,9 +216,7 @@ class Life {
       this.#stopping === undefined
         ? restartInPlace({ env: { ...env, ...parent }, input, descriptors })
         : 'it is stopping';
-    this.#fail(
-      `${this.#name} does not start again by itself (${obstacle}): start it, which mends this: ${why}`,
-    );
+    this.#fail(`${this.#name} cannot restart itself (${obstacle}); restart it to fix this problem: ${why}`);
   }
 
   #watchParent(): void {

@@ -47,7 +47,7 @@ export function restartInPlace({ env, input, descriptors = [] }: Inheritance): s
   if (koffi === undefined) return 'that needs Linux and the package koffi';
   const library = koffi.load('');
   const find = (definition: string): Call => library.func(definition) as Call; // The cast matches the C declaration.
-  if (input !== undefined && !putOnInput(find, input)) return `error ${koffi.errno()} of the system`;
+  if (input !== undefined && !putOnInput(find, input)) return `system error ${koffi.errno()}`;
   keepOnly(find, [0, 1, 2, ...descriptors]);
   const variables = Object.entries({ ...process.env, ...env, [VARIABLE]: [...recent, now].join() });
   const words = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
@@ -55,7 +55,7 @@ export function restartInPlace({ env, input, descriptors = [] }: Inheritance): s
   return startPrompt(() => {
     // Each list ends with a null pointer.
     execute(process.execPath, [...words, undefined], [...variables.map((pair) => pair.join('=')), undefined]);
-    return `error ${koffi.errno()} of the system`;
+    return `system error ${koffi.errno()}`;
   });
 }
 

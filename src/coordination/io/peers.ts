@@ -349,7 +349,7 @@ export class Peers {
     if (ours === undefined) return undefined;
     if (clusterId !== undefined && clusterId !== ours)
       return (
-        `belongs to another cluster (${clusterId}), and that of ${address} is ${ours}: ` +
+        `belongs to another cluster (${clusterId}), but ${address} belongs to ${ours}: ` +
         'correct --coordination, or start the one that is wrong with an empty --dir. Keep the directory that has your keys'
       );
     return featureVersionOf(program) < level() ? TOO_OLD : undefined;
@@ -372,7 +372,7 @@ export class Peers {
       return `belongs to a forced quorum, which lacks changes that the other server knows: ${LOST_QUORUM}`;
     }
     if (!isAheadOfForced(theirs, ours) || (beside !== undefined && isRegistered(beside))) return undefined;
-    return `knows changes that a forced quorum has lost: ${LOST_QUORUM}`;
+    return `has metadata changes that were lost in a forced quorum: ${LOST_QUORUM}`;
   }
 
   /**

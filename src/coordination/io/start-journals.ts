@@ -41,7 +41,7 @@ interface Options {
 }
 
 const NOBODY =
-  "no user can log in: only what all servers' configurations allow is in force. Put the previous one back, and restart";
+  "no user can log in: a user must be enabled in every server's configuration. Restore the previous configuration, and restart";
 
 const declaredIn = ({ users }: Journal): Declared => ({
   all: usersFrom(users?.lines ?? []),

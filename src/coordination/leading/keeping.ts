@@ -51,7 +51,7 @@ interface Company {
 /** A message that says why no leader can be elected. Undefined if nothing prevents an election. */
 export function troubleOf({ lists, isHere, members, servers }: Company): string | undefined {
   if (lists.length === 0 && members.length > 0)
-    return `our directory has no metadata log, and none of ${members.join(', ')} has that of their cluster: start its other slaves`;
+    return `our directory has no metadata log, and none of ${members.join(', ')} has a replica of it: start the cluster's other slaves`;
   if (lists.length === 0)
     return servers.here * 2 > servers.all
       ? undefined

@@ -63,7 +63,7 @@ export function isPossible(state: State, link: LinkId, message: FromSlave): bool
   const odd = read(message).find((partition) => partition >= partitions);
   if (odd === undefined) return true;
   const slave = message.kind === 'register' ? message.slave : state.links.get(link);
-  const text = phrase`${named(slave ?? 'an unknown slave')} was cut off: it spoke of partition ${odd}, but there are ${partitions}`;
+  const text = phrase`${named(slave ?? 'an unknown slave')} was disconnected: it named partition ${odd}, but the cluster has only ${partitions}`;
   noteSeldom(state, 'refused', text, { level: 'warn', ...(slave && { slave }) });
   state.effects.push({ kind: 'close-link', link });
   return false;

@@ -101,7 +101,7 @@ const isOfIdleForcedQuorum = (state: State, { epoch, adopted }: Registration): b
   adopted.every(({ configuration }) => configuration.epoch <= state.lastNumber);
 
 const IDLE_FORCED: Refusal = {
-  why: `it belongs to a forced quorum, and this cluster has gone on without that: ${LOST_QUORUM}`,
+  why: `it belongs to a forced quorum, but the original cluster is still running: ${LOST_QUORUM}`,
   isFinal: true,
 };
 
@@ -145,7 +145,7 @@ function refusalOfLostEpoch(
 }
 
 const tooFarAhead = ({ lastNumber }: State, { epoch }: Registration): Refusal => ({
-  why: `it knows epoch ${epoch}, but this cluster has only come to ${lastNumber}, and does not know its data`,
+  why: `it knows epoch ${epoch}, but this cluster is only at epoch ${lastNumber}, and has no record of its data directory`,
   isFinal: false,
   needsHelp: true,
 });

@@ -178,7 +178,7 @@ export function forfeit(state: State, partitions: readonly Partition[]): void {
   const isEmpty = [...results.values()].every(({ since }) => since === number);
   const what = isEmpty
     ? 'their old data is given up, and they start again empty'
-    : 'what only dead slaves held of them is given up';
+    : 'writes that only dead slaves held are lost';
   note(state, 'forfeited', phrase`${partitionsPhrase(partitions.length)} forfeited: ${what}`, {
     level: 'warn',
   });

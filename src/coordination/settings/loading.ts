@@ -17,10 +17,12 @@ export function claimForDump(state: State, { slave, expectsDump }: Registration)
 
 export function withDump(shared: Shared, change: DumpLoad): Shared | string {
   const dump = loadAfter(shared.dump, change);
-  return dump === undefined ? 'the cluster has decided on its dump' : { ...shared, dump };
+  return dump === undefined
+    ? 'the cluster has already decided whether to load a dump, and which'
+    : { ...shared, dump };
 }
 
 export function dumpText({ stage, offers }: DumpLoad): string {
   if (stage !== 'claimed' || offers === undefined) return `set the stage of the dump to "${stage}"`;
-  return offers[0]?.age === undefined ? 'has no files of a Redis' : 'offers the files of a Redis';
+  return offers[0]?.age === undefined ? 'has no Redis data files' : 'offers its Redis data files';
 }

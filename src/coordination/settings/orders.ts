@@ -73,7 +73,7 @@ export function changeText(order: SharedOrder): string {
     case 'maxmemory':
       return maxmemoryText(order.change);
     case 'options':
-      return `its options were edited: ${maxmemoryText(order.change)}, unless that edit has counted already`;
+      return `its options were edited: ${maxmemoryText(order.change)}, unless that edit was already applied`;
     case 'move':
       return moveText(order.change);
     case 'dump':

@@ -43,6 +43,6 @@ function leftoverText(before: Declared, after: Declared): string | undefined {
     return undefined;
   return (
     `no configuration names a user or a password any more, so these users stay as they are: ${listOf([...after.all.keys()])}. ` +
-    'To end the password, send ACL SETUSER default nopass'
+    'To remove the password, send ACL SETUSER default nopass'
   );
 }

@@ -171,7 +171,7 @@ function nameOf({ cells: [name = ''] }: Row): string {
 const absent = (command: Command, unit: string): Check => ({
   command,
   is: '0',
-  otherwise: `There is such a ${unit} already. Nothing was written.`,
+  otherwise: `This ${unit} already exists. Nothing was written.`,
 });
 
 /** The new element is written first, so that nothing is lost if that write is refused. */

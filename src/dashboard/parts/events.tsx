@@ -117,12 +117,12 @@ function Card({ incident, clock, scene, worded, onReplay }: CardProps) {
 
 function waitText(scene: Scene): string {
   if (scene.rows.some(({ learner }) => learner !== undefined)) return 'Missing replicas are being built';
-  return canRebuild(scene) ? 'Replicas are missing' : 'Replicas are missing until it is back';
+  return canRebuild(scene) ? 'Replicas are missing' : 'Replicas are missing until the failed server returns';
 }
 
 function endText(end: Incident['end']): string {
   if (end === undefined) return 'No key was affected';
-  return end.hasAllReplicas ? 'All replicas restored' : 'Too few are left for all replicas';
+  return end.hasAllReplicas ? 'All replicas restored' : 'Too few servers remain to restore all replicas';
 }
 
 /** `after` is the time from the incident's start to the end of this step; undefined while the step goes on. */

@@ -31,7 +31,7 @@ export function Banner({ diagnosis: { headline, findings }, hasWarnings }: Banne
 export const Findings = ({ findings }: { readonly findings: readonly Finding[] }) => (
   <section class="findings" aria-label="Findings">
     <h2>
-      Findings <small>piazza-client doctor also tries the ports</small>
+      Findings <small>piazza-client doctor also checks that the ports are reachable</small>
     </h2>
     {findings.length === 0 && <p class="soft">No problems found.</p>}
     <ul>

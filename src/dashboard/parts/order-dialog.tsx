@@ -68,7 +68,7 @@ export function OrderDialog({ order: { kind, slave, name }, scene, onClose }: Or
 }
 
 const forgetText = (slave: string): string =>
-  `${slave} is dead. If it will not return, it can be removed from the list. If keys are lost with it, the cluster refuses.`;
+  `${slave} is dead. If it will not return, it can be removed from the list. The cluster refuses if this would lose keys.`;
 
 export function drainText(scene: Scene, slave: string): string {
   const { slaves, settings } = scene;

@@ -83,7 +83,7 @@ function shownAt({ isLive, at }: Playing, { status, diagnosis }: Present, film: 
 
 const NOT_RECORDED = {
   condition: 'unknown',
-  effect: 'no leader was heard at this time',
+  effect: 'no leader was reachable at this time',
   tone: 'unknown',
 } as const;
 

@@ -40,7 +40,7 @@ const LEADER_BYTES_MAX = 1 << 20;
 /** The overhead that is counted for each argument. */
 const WORD_BYTES = 32;
 
-const tooLongForLeader = fault('LIMIT', 'the arguments of this PIAZZA command may take 1 MiB');
+const tooLongForLeader = fault('LIMIT', 'the arguments of this PIAZZA command must not exceed 1 MiB');
 
 /** What the handlers use of `gateway-commands.ts`. */
 interface Router extends Pick<GatewayHost, 'admin'> {

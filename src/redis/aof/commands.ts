@@ -94,7 +94,7 @@ export class CommandSplitter {
     this.#lacking = Math.max(0, to + 2 - this.#bytes.length);
     if (this.#lacking > 0) return false;
     if (this.#bytes[to] !== CR || this.#bytes[to + 1] !== LF)
-      throw this.#damaged('the argument has another length');
+      throw this.#damaged('the argument does not match its declared length');
     this.#args.push(this.#bytes.subarray(from, to));
     this.#at = to + 2;
     this.#missing -= 1;

@@ -26,7 +26,7 @@ export function partsIn(text: string): readonly string[] {
   for (const [index, whole] of text.split(/(?<=\n)/).entries()) {
     if (whole.startsWith('#')) continue;
     const line = lineIn(whole);
-    const why = line === undefined ? 'it is no entry of a manifest' : misfitOf(line, bases, increments);
+    const why = line === undefined ? 'it is not a valid manifest entry' : misfitOf(line, bases, increments);
     if (why !== undefined) throw new DumpError(`is damaged in line ${index + 1}: ${why}`);
     if (line?.type === 'b') bases.push(line);
     if (line?.type === 'i') increments.push(line);
@@ -51,5 +51,7 @@ function misfitOf(
 ): string | undefined {
   if (/[/\\\0]/.test(name)) return 'it names a path instead of a file';
   if (type === 'b' && bases.length > 0) return 'it names a second base';
-  return type === 'i' && seq <= (increments.at(-1)?.seq ?? 0) ? 'its number does not rise' : undefined;
+  return type === 'i' && seq <= (increments.at(-1)?.seq ?? 0)
+    ? 'its sequence number is not higher than the previous one'
+    : undefined;
 }

@@ -27,7 +27,7 @@ export const tooLarge = fault('LIMIT');
 
 export const tooMany = fault(
   'LIMIT',
-  `a collection has at most ${ELEMENTS_MAX} elements, fields of a hash half as many`,
+  `a collection has at most ${ELEMENTS_MAX} elements, and a hash half as many fields`,
 );
 
 export const wrongType = new Failure('WRONGTYPE Operation against a key holding the wrong kind of value');

@@ -50,7 +50,7 @@ const FINDERS: ReadonlyMap<string, Finder> = new Map([
 const tooLong = fault('LIMIT', `a pattern may take ${PATTERN_BYTES_MAX >> 20} MiB`);
 const tooWild = fault(
   'LIMIT',
-  `between the stars of a pattern, the parts with ? or [ may stand for ${WILD_PLACES_MAX} characters in all`,
+  `pattern too complex: the parts between stars that contain ? or [ may match at most ${WILD_PLACES_MAX} characters in total`,
 );
 
 /** `name` is the command's name, including its subcommand. */

@@ -51,7 +51,7 @@ export const isOfModule = (name: string): boolean => OF_MODULE.test(name);
 
 const NO_MODULE = 'time series and probabilistic types other than HyperLogLog are not supported';
 
-const NO_SEARCH = 'this command of search is not supported';
+const NO_SEARCH = 'this search command is not supported';
 
 /**
  * What to use instead of a command such as `psync` or `cluster|meet`, ignoring case. Undefined if Redis has no such

@@ -37,16 +37,18 @@ export const TOO_LARGE_YET = new Refusal(tooLargeYet);
 export const TOO_LITTLE_MEMORY = new Refusal(
   fault(
     'LIMIT',
-    'this server has too little memory to handle so large a value as a whole: it needs eight times its size',
+    "this server has too little memory for this value: processing it needs eight times the value's size",
   ),
 );
 export const ELSEWHERE = new Refusal(
   new Failure(
-    'ERR BY or GET of SORT found a key in another partition than the sorted one: with the same {tag} in all keys, they are together',
+    "ERR a BY or GET key of SORT is not in the sorted key's partition: use the same {tag} in all keys",
   ),
 );
 export const SPREAD = new Refusal(
-  new Failure('ERR a script can look at all keys only if they are together, as with --partitions 1'),
+  new Failure(
+    'ERR a script can list or count all keys only in a cluster with one partition (--partitions 1)',
+  ),
 );
 export const NO_SEARCH = new Refusal(
   new Failure(

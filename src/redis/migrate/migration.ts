@@ -54,7 +54,7 @@ const toItself = new Failure(
   'ERR the target is this database of this cluster, so the keys are there already',
 );
 const unknownTarget = new Failure(
-  'ERR the target refuses HELLO, so it may be this cluster: leave out REPLACE, or name another database',
+  'ERR cannot verify that the target is not this cluster, because it refuses HELLO: omit REPLACE, or name another database',
 );
 const restless = new Failure(
   'IOERR a key keeps changing while it is sent: it is still here, and the target has an earlier value',

@@ -64,8 +64,8 @@ const OTHERS: readonly (readonly [RegExp, string])[] = [
     /^(\xff\xfeR\0|\xfe\xff\0R|\xef\xbb\xbfREDIS)/,
     'was saved as text, which has changed its bytes: copy it again',
   ],
-  [/^\*\d+\r\n/, 'is a list of commands, as in an append-only file of Redis, and no dump'],
-  [/^(\xff\xfe|\xfe\xff|\xef\xbb\xbf|[\t\n\r\x20-\x7e]+$)/, 'is text, and no dump of Redis'],
+  [/^\*\d+\r\n/, 'is a list of commands, as in an append-only file of Redis, not a dump'],
+  [/^(\xff\xfe|\xfe\xff|\xef\xbb\xbf|[\t\n\r\x20-\x7e]+$)/, 'is a text file, not a Redis dump'],
 ];
 
 /** Parses the header, and throws if it is invalid. Pass fewer than `OPENING_BYTES` only if the file is that short. */
@@ -75,11 +75,11 @@ export function formatIn(bytes: Buffer): Format {
   const family = text.startsWith('V') ? 'valkey' : 'redis';
   const name = NAMES[family];
   if (!text.startsWith(name.slice(0, text.length))) throw new DumpError(otherwise(text));
-  if (text.length < OPENING_BYTES) throw damaged('is cut off: a dump is longer');
+  if (text.length < OPENING_BYTES) throw damaged('is cut off: it is shorter than an RDB header');
   const digits = text.slice(name.length);
   if (!/^\d*[1-9]\d*$/.test(digits)) throw damaged('is damaged: it does not say in which format it is');
   return { family, version: Number(digits) };
 }
 
 const otherwise = (text: string): string =>
-  OTHERS.find(([start]) => start.test(text))?.[1] ?? 'is no dump of Redis: it does not begin with REDIS';
+  OTHERS.find(([start]) => start.test(text))?.[1] ?? 'is not a Redis dump: it does not begin with REDIS';

@@ -113,7 +113,7 @@ const FIELD_NAME_BYTES_MAX = Math.max(USERS_FIELD.length, INDEXES_FIELD.length, 
 const IS_BASE =
   'is only the base of an append-only directory, without the writes since then (redis-cli --rdb gets a whole dump)';
 const IS_IMPORTING =
-  'was saved while slots were on their way to that node, and has only a part of their keys (save it again when they are there)';
+  'was saved while that node was importing slots, and has only some of their keys (save it again after the import)';
 
 export class DumpReader {
   /** The values of the `ABOUT_FIELDS` read so far. */

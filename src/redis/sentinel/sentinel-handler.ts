@@ -236,7 +236,9 @@ export class SentinelHandler {
   }
 
   #hangUp(connection: Connection): void {
-    this.#options.warn('this Sentinel hears no leader, so it disconnects its clients: they ask another one');
+    this.#options.warn(
+      'this Sentinel has no contact with the leader, so it disconnects its clients to make them ask another Sentinel',
+    );
     connection.closeAfterReplies();
   }
 

@@ -38,9 +38,11 @@ const EVENTS_AFTER_MS = 200;
 const noSuchMaster = new Failure('ERR No such master with that name');
 
 /** Redis' Sentinels have used this error code to send clients on to the next Sentinel. */
-const unknown = new Failure('IDONTKNOW this server hears no leader of its cluster: ask another Sentinel');
+const unknown = new Failure(
+  "IDONTKNOW this server has no contact with its cluster's leader: ask another Sentinel",
+);
 
-const noQuorum = new Failure('NOQUORUM this server hears no leader of its cluster');
+const noQuorum = new Failure("NOQUORUM this server has no contact with its cluster's leader");
 
 const noFailover = new Failure(
   'ERR the master changes only when its server stops or dies. To move it, stop that server with SIGTERM: it transfers leadership first',
@@ -156,11 +158,11 @@ const dialledAddressOf = ({ localAddress }: AclClient): Address => ({
 export const sentinelHelp: Reply = [
   'SENTINEL <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
   'CKQUORUM <master-name>',
-  '    Check that this Sentinel hears the leader of the cluster.',
+  "    Check that this Sentinel is in contact with the cluster's leader.",
   'FAILOVER <master-name>',
   '    Make another machine of piazza-server the master.',
   'GET-MASTER-ADDR-BY-NAME <master-name>',
-  '    Return the ip and port number of the master. Any name is right.',
+  '    Return the ip and port number of the master. Any name is accepted.',
   'MASTER <master-name>',
   '    Show the state and info of the master.',
   'MASTERS',

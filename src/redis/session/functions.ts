@@ -172,6 +172,6 @@ const help = helpOf('FUNCTION', [
   'DUMP',
   '    Return a string with all libraries, for FUNCTION RESTORE.',
   'RESTORE <PAYLOAD> [FLUSH|APPEND|REPLACE]',
-  '    Restore the libraries of such a string. Those that are there are deleted (FLUSH), must',
-  '    have other names (APPEND, the default), or are replaced by those with their names (REPLACE).',
+  '    Restore libraries from a FUNCTION DUMP payload. FLUSH deletes all existing libraries first.',
+  '    On a name collision, APPEND (the default) fails and REPLACE overwrites.',
 ]);

@@ -12,7 +12,7 @@ const CONNECTED = new Simple('OK Already connected to specified master');
 
 const badPort = new Failure('ERR Invalid master port');
 const staysReplica = new Failure(
-  'ERR a port for reads stays a replica: write at the main port of any machine',
+  'ERR a read port is always a replica: send writes to the main port of any machine',
 );
 const noReplication = new Failure(
   'ERR Piazza does not replicate with Redis: copy data with piazza-client backup and restore, or move-in and move-out',

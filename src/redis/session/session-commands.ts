@@ -51,7 +51,7 @@ const mustLogIn = new Failure(
 );
 
 const noSentinel = new Failure(
-  'ERR this port is no Sentinel: ask piazza-server at its --sentinel-port, or ask the coordination server, at its --port',
+  'ERR this port is not a Sentinel: ask piazza-server at its --sentinel-port, or ask the coordination server, at its --port',
 );
 
 export function ping(args: readonly Buffer[], { subscriptions, protocol }: Session): Reply {

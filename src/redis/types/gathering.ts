@@ -12,7 +12,7 @@ const ELEMENT_BYTES = 64;
 export const TOO_LONG_AN_ANSWER = new Refusal(
   fault(
     'LIMIT',
-    `one command gathers at most 512 MiB ${OR_LESS}, with ${ELEMENT_BYTES} bytes for each element: ask for fewer`,
+    `a command's result is limited to 512 MiB ${OR_LESS}, counting ${ELEMENT_BYTES} extra bytes per element: request fewer elements`,
   ),
 );
 

@@ -82,7 +82,7 @@ function addWord(flags: (Flag | Complaint)[], typed: string, at: number): void {
   if (word.startsWith('--') && !isValue) flags.push(flagOf(word, at));
   else if (typeof last === 'object') last.args.push(Buffer.from(typed));
   else if (last === undefined)
-    flags.push(`argument ${at + 1} is no option: the file comes first, and options begin with --`);
+    flags.push(`argument ${at + 1} is not an option: the file comes first, and options begin with --`);
 }
 
 function flagOf(word: string, at: number): Flag | Complaint {

@@ -44,7 +44,7 @@ export const refused: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([
   ['rdma-port', { harmless: '0', instead: 'Piazza has no RDMA: use port or unixsocket' }],
   [
     'tls-auth-clients-user',
-    { harmless: 'off', instead: 'a certificate logs nobody in: give these users passwords' },
+    { harmless: 'off', instead: 'Piazza does not log users in by certificate: give these users passwords' },
   ],
   [
     'tls-ca-cert-dir',

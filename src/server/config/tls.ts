@@ -87,7 +87,7 @@ function portComplaints({ sorted, redis, config, env }: Given): readonly Complai
     tlsOnly !== undefined &&
       config.tlsOnly === 'yes' &&
       config.port !== 0 &&
-      'leaves port to plain text, which tls-only forbids: add port 0',
+      'port would still accept plain text, which tls-only forbids: add port 0',
   ].flatMap((why) => (why === false || from === undefined ? [] : [complaintAbout(from, why)]));
 }
 

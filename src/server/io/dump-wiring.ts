@@ -59,7 +59,8 @@ export async function untilLoaded(started: Started): Promise<void> {
 async function endLoading({ config, slave, coordination, machines, log }: Started): Promise<void> {
   if (machines === 1 || slave.clients.dataset.dump !== undefined) return;
   const refusal = await coordination.changeDump({ by: config.id, stage: 'over' });
-  if (refusal !== undefined) log.debug(`the cluster has not noted that it takes no dump: ${refusal}`);
+  if (refusal !== undefined)
+    log.debug(`could not record that the cluster must load no more dumps: ${refusal}`);
 }
 
 const orderOf = ({ config, slave }: Started): BackupOrder => ({

@@ -119,5 +119,5 @@ function sendDatagram(koffi: Koffi, path: string, text: string): void {
   const sent = file < 0 ? file : sendTo(file, bytes, bytes.length, MSG_DONTWAIT, address, address.length);
   const errno = koffi.errno();
   if (file >= 0) find('int close(int)')(file);
-  if (sent < 0) throw new Error(`${path}: error ${errno} of the system`);
+  if (sent < 0) throw new Error(`${path}: system error ${errno}`);
 }

@@ -106,7 +106,7 @@ export class Replay {
     const { spec } = checked;
     const command = { spec, args, database: this.#database };
     if (isFlush(spec)) return [{ kind: 'flush', command }];
-    if (runOf(spec) === undefined) throw new ApplyError(`${spec.name.toUpperCase()} is no command on data`);
+    if (runOf(spec) === undefined) throw new ApplyError(`${spec.name.toUpperCase()} is not a data command`);
     if (spec.kind !== 'write') return [];
     if (this.#options.partitions === 1) return [{ kind: 'write', partition: 0, command }];
     if (keysOf(spec, args).length === 0)

@@ -36,7 +36,7 @@ const clashesOf = ({ config, redis }: Setup, hasFile: boolean): Record<string, R
     '--pidfile': redis.pidfile !== '',
     '--aclfile': redis.aclfile !== '',
   },
-  'it runs one Redis; "npm start" runs a ring': {
+  'it runs one Redis; "npm start" runs a sharded cluster': {
     '--partitions or --cluster-enabled': config.partitions > 1,
   },
   'writes must go on when any one machine dies': {

@@ -21,7 +21,8 @@ type Kind = 'functions' | 'maxmemory';
 
 const SHOWN_BY = { functions: 'FUNCTION LIST', maxmemory: 'CONFIG GET' } as const;
 
-const unanswered = (kind: Kind): string => `${LEADER_SILENT}: see with ${SHOWN_BY[kind]} whether it was done`;
+const unanswered = (kind: Kind): string =>
+  `${LEADER_SILENT}: use ${SHOWN_BY[kind]} to check whether the change was applied`;
 
 /** Why a change failed, or undefined on success. */
 type Refusal = string | undefined;

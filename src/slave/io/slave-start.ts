@@ -48,7 +48,9 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
         : log.warn(`the check of the tables in ${config.dir} is left to the scrub: ${trouble}`),
     onDamage: (why) => started.slave?.onDamage(why),
     onLogDamage: (why) => {
-      log.warn(`in ${config.dir}, ${why}: a checkpoint is to replace it. Check the disk`);
+      log.warn(
+        `in ${config.dir}, ${why}: a checkpoint will replace the damaged part of the log. Check the disk`,
+      );
       started.slave?.onDamage(why, 'log-damaged');
     },
     onFull: (isFull) =>

@@ -103,8 +103,8 @@ export const lackedSpace = (error: Error): boolean =>
 export function failureLine({ config: { dir }, isOnlyMachine }: SlaveOptions, error: Error): string {
   if (lackedSpace(error)) {
     return (
-      `the disk of ${dir} is full, and the store cannot go on without a new start: ${error.message}. ` +
-      'Its data is whole: free some space, then start this slave again'
+      `the disk of ${dir} is full, and the store cannot continue without a restart: ${error.message}. ` +
+      'Its data is intact: free some space, then start this slave again'
     );
   }
   const advice =
@@ -145,7 +145,7 @@ export async function takeIdentity(
   isSalvaging: boolean,
 ): Promise<Taken> {
   const before = ownIdentityIn(store, config);
-  if (before === undefined && isSalvaging) throw new BrokenStore('it lacks the name of its slave');
+  if (before === undefined && isSalvaging) throw new BrokenStore('its identity record is missing');
   const kernelBoot = kernelBootId() ?? '';
   const identity: Identity = {
     ...(before === undefined
@@ -203,7 +203,7 @@ export function readIdentity(store: DurableStore): Identity | undefined {
   // An intact log without an identity belongs to another program.
   if (!isEmpty(store))
     throw new Error("this directory holds something other than a slave's data: choose another with --dir");
-  if (!isEmpty(store.tables)) throw new BrokenStore('it holds data, but not the name of its slave');
+  if (!isEmpty(store.tables)) throw new BrokenStore('it holds data, but no identity record');
   return undefined;
 }
 

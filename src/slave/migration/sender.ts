@@ -110,7 +110,8 @@ export function startGrow(
 function refusalOf(replica: Replica, { epoch, base }: Order): string | undefined {
   if (!isOpen(replica) || isFenced(replica)) return 'the owner does not serve the partition now';
   if (replica.configuration.epoch !== base) return 'the configuration has changed meanwhile';
-  if (epoch <= replica.fence || epoch <= replica.droppedGrow) return 'the order is out of date';
+  if (epoch <= replica.fence || epoch <= replica.droppedGrow)
+    return 'the request to add a replica is out of date';
   return undefined;
 }
 

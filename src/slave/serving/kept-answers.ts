@@ -38,9 +38,9 @@ const OF_GATEWAYS: Kinds = ['replyCaches', 'longReplyCaches'];
 const OF_CLIENTS: Kinds = ['clients', 'longClients'];
 const KINDS = [...OF_GATEWAYS, ...OF_CLIENTS];
 
-const notHeard = fault('TRYAGAIN', 'too many answers to writes of this gateway have not arrived yet');
+const notHeard = fault('TRYAGAIN', "too many replies to this gateway's writes are unacknowledged");
 const noRoom = fault('NOTONCE', 'the reply cache for idempotent writes is full');
-const tooLong = fault('LIMIT', 'a write answers with at most 256 MiB');
+const tooLong = fault('LIMIT', 'the reply to a write may not exceed 256 MiB');
 
 type Write = Pick<Request, 'run' | 'once' | 'own'>;
 

@@ -39,10 +39,10 @@ function judgeOwn(dedupTable: DedupTable, own: Own, now: Stamp): Verdict {
 
 /** The error's second word is the partition's time, so that the client can retry with a corrected `until`. */
 const untimely = (now: Stamp, why: string): Failure =>
-  fault('NOTONCE', `${Math.floor(now)} is the time of its partition, and ${why}`);
+  fault('NOTONCE', `${Math.floor(now)} is the partition's time, and ${why}`);
 
 function refusalOf(dedupTable: DedupTable, { once, until }: Own, now: Stamp): Failure | undefined {
-  if (now >= until) return untimely(now, 'its time is over');
-  if (until > now + UNTIL_MS_MAX) return untimely(now, 'its time ends more than two minutes from now');
+  if (now >= until) return untimely(now, "the write's deadline has passed");
+  if (until > now + UNTIL_MS_MAX) return untimely(now, "the write's deadline is more than two minutes ahead");
   return dedupTable.hasRoomFor(once, now) ? undefined : tooManyWriters;
 }

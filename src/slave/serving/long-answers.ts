@@ -36,7 +36,7 @@ const ANSWERS_MAX = 32;
 /** An answer is dropped after this long without a request. A live reader asks for the next part at once. */
 const UNREAD_MS = 5_000;
 
-const gone = fault('CLUSTERDOWN', 'the slave has forgotten the rest of this answer: ask again');
+const gone = fault('CLUSTERDOWN', 'the rest of this reply has expired at the slave: retry the command');
 
 /** Runs a read, limited to what fits in one turn. A traced command is not limited. */
 export function runInPart(state: State, writeSet: WriteSet, reading: Reading): Reply {

@@ -77,6 +77,6 @@ type Sum = Pick<Counted, 'count' | 'digest'>;
 export function checkSum(partition: Partition, found: Sum, sum: Sum): void {
   if (found.count === sum.count && found.digest === sum.digest) return;
   throw new BrokenStore(
-    `partition ${partition} holds ${found.count} records (digest ${found.digest}), its sum says ${sum.count} (${sum.digest})`,
+    `partition ${partition} holds ${found.count} records (digest ${found.digest}), but its checkpoint record says ${sum.count} (${sum.digest})`,
   );
 }

@@ -79,7 +79,7 @@ export function storedIn({
 }
 
 function unlessLost(bytes: Buffer): Buffer {
-  if (bytes === LOST) throw new BrokenStore('a damaged record has been changed since');
+  if (bytes === LOST) throw new BrokenStore('a value is lost: it was modified on top of a damaged record');
   return bytes;
 }
 

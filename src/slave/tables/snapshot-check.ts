@@ -108,7 +108,7 @@ export class SnapshotCheck {
     const { count, digest } = bytes === undefined ? { count: 0, digest: 0 } : decodeSum(bytes);
     if (this.#count === count && this.#digest === digest) return;
     throw new BrokenStore(
-      `a backup has read ${this.#count} records of partition ${partitionOfTable(this.#id)} (digest ${this.#digest}), its sum says ${count} (${digest})`,
+      `a backup has read ${this.#count} records of partition ${partitionOfTable(this.#id)} (digest ${this.#digest}), but its checkpoint record says ${count} (${digest})`,
     );
   }
 }

@@ -208,7 +208,7 @@ export class TableScrub {
     const passed = this.#passed;
     if (passed.count !== count || passed.digest !== digest)
       throw this.#broken(
-        `holds ${passed.count} records (digest ${passed.digest}), its sum says ${count} (${digest})`,
+        `holds ${passed.count} records (digest ${passed.digest}), but its checkpoint record says ${count} (${digest})`,
       );
     if (!this.#hasSum) throw this.#broken('lacks the record of its last checkpoint');
     if (passed.unindexed !== 0) throw this.#broken('has an expiry index that does not match its records');

@@ -73,7 +73,7 @@ function unavailable(status: Status): readonly Finding[] | undefined {
       text: isOneRedis(status)
         ? 'no live machine has all the data'
         : `no live slave has the keys of ${counted(lost.length, 'partition', 'partitions')}`,
-      advice: `start one of those that had them: ${holders}. ${refused}If they are gone for good: piazza-client forfeit, and restore a backup`,
+      advice: `start one of the servers that had the data: ${holders}. ${refused}If they are gone for good: piazza-client forfeit, and restore a backup`,
       impact: { condition: 'unavailable', effect: `reads and writes fail with CLUSTERDOWN${where}` },
     },
   ];
@@ -139,5 +139,5 @@ function safetyAdvice(status: Status): string {
   const ailing = namedReportsOf(status).filter(({ slave }) => (slave?.sick ?? slave?.damage) !== undefined);
   if (ailing.length > 0) return `mend or replace ${listed(ailing.map(nameOf))}, and stop no other meanwhile`;
   if (wanted === 1) return 'to survive that, keep each key on several machines: see --replicas';
-  return 'stop no machine until /safez answers ok. If that does not come, mend or add what is named here';
+  return 'stop no machine until /safez answers ok. If it never does, fix or add what this finding names';
 }

@@ -29,7 +29,7 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['LIMIT', 'keys, values or commands are too large: split them'],
   [
     'READONLY',
-    'a client writes at a port for reads, or during a move: give it the port for clients, or end the move',
+    'a client writes to a read port, or during a move: give it the port for clients, or end the move',
   ],
   ['BUSY', 'a script ran for longer than busy-reply-threshold: shorten it, or raise the threshold'],
   ['NOAUTH', LOG_IN],

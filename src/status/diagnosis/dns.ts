@@ -7,7 +7,7 @@ import { nameOf, namedReportsOf, type Observations } from './observations.ts';
 const TEXTS: Readonly<Record<NameTrouble, string>> = {
   slow: 'DNS answers slowly or not at all for',
   unresolved: 'DNS has no address for',
-  wrong: 'DNS gives an address at which no server answers for',
+  wrong: 'no server answers at the address that DNS gives for',
 };
 
 const ADVICE =

@@ -47,12 +47,12 @@ function versions(status: Status): readonly Finding[] {
 
 const DUMP_STAGES = {
   choosing: {
-    text: 'the machines have not yet chosen whose files of a Redis they load',
+    text: 'the machines have not yet chosen whose Redis data files to load',
     advice:
       'start all machines. If this lasts, their logs show what each has: restart one with --load-from NAME',
   },
   loading: {
-    text: 'the files of a Redis are being loaded',
+    text: 'Redis data files are being loaded',
     advice: 'wait. If the machine that loads them has stopped, its log says why',
   },
 };

@@ -105,7 +105,7 @@ function memory(report: NamedReport): Finding | undefined {
   return {
     level: 'warning',
     check: 'memory',
-    text: `${nameOf(report)} uses ${bytesText(memoryBytes)} of the ${bytesText(memoryLimitBytes)} of memory that it may`,
+    text: `${nameOf(report)} uses ${bytesText(memoryBytes)} of its memory limit of ${bytesText(memoryLimitBytes)}`,
     advice: 'give it more memory, before the system kills it',
   };
 }
@@ -165,6 +165,6 @@ function unreported(living: readonly NamedReport[]): readonly Finding[] {
   const names = living.filter(({ usage }) => usage === undefined).map(nameOf);
   if (names.length === 0) return [];
   const text = `disk, clock, errors, password and certificate were not checked at ${listed(names)}`;
-  const advice = 'servers of an earlier version do not report them, and others not in their first seconds';
+  const advice = 'servers do not report them if they have just started or run an earlier version';
   return [{ level: 'note', check: 'reports', text, advice }];
 }

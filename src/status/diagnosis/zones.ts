@@ -13,7 +13,7 @@ function withoutZone(status: Status): readonly Finding[] {
     ({ isAlive, slave, server }) => isAlive && (slave ?? server)?.zone === undefined,
   );
   if (lacking.length === 0) return [];
-  const text = `others have a zone, but not ${listed(lacking.map(nameOf))}`;
+  const text = `no zone is set for ${listed(lacking.map(nameOf))}, although other servers have one`;
   const advice = 'restart each with its --zone: without one, it counts as a zone by itself';
   return [{ level: 'warning', check: 'zones', text, advice }];
 }

@@ -4,7 +4,7 @@ import { type Phrase, phrase, ringText } from '../../common/text/phrase.ts';
 
 export const SICKNESS_TEXTS: Readonly<Record<Sickness, string>> = {
   udp: 'its heartbeats, or the answers to them, are lost (UDP)',
-  clock: 'its clock is contradicted by the others',
+  clock: "its clock disagrees with the other machines' clocks",
   'disk-full': 'its disk is nearly full',
   'disk-slow': 'its disk is far slower than the others',
   damaged: 'its data is damaged',

@@ -231,7 +231,7 @@ export function checkedMiss(
 
 const unexpected = (key: Buffer, isThere: boolean): BrokenStore =>
   damage(
-    `the record ${key.toString('hex', 0, SHOWN_BYTES)} ${isThere ? 'was not written so' : 'is missing'}`,
+    `the record ${key.toString('hex', 0, SHOWN_BYTES)} ${isThere ? 'differs from what was written' : 'is missing'}`,
   );
 
 /** Reads a range through LMDB's map. `reader` finds out whether an error of LMDB comes from damage. */

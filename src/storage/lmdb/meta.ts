@@ -76,9 +76,9 @@ export const isMeta = (bytes: Buffer): boolean =>
 export function readMeta(read: ReadAt): Meta {
   const even = read(0, META_BYTES);
   const pageSize = even.readUInt32LE(PAGE_SIZE_AT);
-  if (!isMeta(even) || !PAGE_SIZES.includes(pageSize)) throw damage('page 0 is no meta page');
+  if (!isMeta(even) || !PAGE_SIZES.includes(pageSize)) throw damage('page 0 is not a meta page');
   const odd = read(pageSize, META_BYTES);
-  if (!isMeta(odd) || odd.readUInt32LE(PAGE_SIZE_AT) !== pageSize) throw damage('page 1 is no meta page');
+  if (!isMeta(odd) || odd.readUInt32LE(PAGE_SIZE_AT) !== pageSize) throw damage('page 1 is not a meta page');
   for (const bytes of [even, odd])
     if ((bytes.readUInt16LE(52) & FREE_FLAGS.mask) !== FREE_FLAGS.wanted) throw damage('its flags are wrong');
   const evenId = u64At(even, 152);

@@ -51,7 +51,9 @@ export function routesOf(command: Part, routing: Routing): Routes | string {
   if (isTogether && !hasSkipped) return [[partition, command]];
   if (isDivisible(command)) return divided(command, keys.length, routing);
   if (!hasSkipped) return `${commandText(command)} has keys in several partitions: ${ACROSS_PARTITIONS}`;
-  return writtenKeysOf(command).every(isSkipped) ? [] : `${commandText(command)} has skipped keys and others`;
+  return writtenKeysOf(command).every(isSkipped)
+    ? []
+    : `${commandText(command)} names both skipped keys and keys that are not skipped`;
 }
 
 export const isDivisible = ({ spec }: Part): boolean => DIVISIBLE.has(spec.name);

@@ -136,7 +136,7 @@ export class StreamReader {
       if (parsed.kind !== 'request') throw this.#damaged(parsed.why);
       // Detects an inline command, which is shorter than its RESP array. No server replicates inline commands.
       if (parsed.request.raw.length !== parsed.request.size)
-        throw this.#damaged('it has text that is no command');
+        throw this.#damaged('it has text that is not a command');
       const pause = this.#take(parsed.request.args) ?? (this.#isInMulti ? undefined : this.#endOrWait());
       if (pause !== undefined) return pause;
     }
@@ -294,6 +294,6 @@ export class StreamReader {
   }
 
   #damaged(why: string): ApplyError {
-    return new ApplyError(`the stream is damaged behind offset ${this.#point.offset}: ${why}`);
+    return new ApplyError(`the stream is damaged after offset ${this.#point.offset}: ${why}`);
   }
 }

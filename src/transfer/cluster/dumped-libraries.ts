@@ -100,6 +100,6 @@ export async function textsOf({ cluster, call }: Context): Promise<readonly stri
   if (reply === undefined) return [];
   const texts = Buffer.isBuffer(reply) ? textsIn(reply) : undefined;
   if (texts === undefined || texts instanceof Failure)
-    throw new AnswerError('FUNCTION DUMP was answered with something that is no such dump');
+    throw new AnswerError('the reply to FUNCTION DUMP is not a valid function dump');
   return texts;
 }

@@ -54,8 +54,7 @@ export async function addUsers(context: Context, field: Buffer): Promise<void> {
 
 async function listOf({ cluster, call }: Context, what: 'LIST' | 'USERS'): Promise<readonly string[]> {
   const reply = await cluster.command(['ACL', what], { ...call, purpose: 'read' });
-  if (!isList(reply))
-    throw new RefusedError('ERR', `ACL ${what} was answered with something else than a list`);
+  if (!isList(reply)) throw new RefusedError('ERR', `ACL ${what} did not return a list`);
   return reply.map((line) => line.toString('latin1'));
 }
 

@@ -182,5 +182,5 @@ function* joinedSlices(pieces: Iterable<Buffer>): Generator<Buffer> {
 const tornInPipe = (): RefusedError =>
   new RefusedError(
     'TRYAGAIN',
-    'a partition changed its owner while it was read, and a pipe cannot take back what it has: begin again, or write to a file',
+    'a partition changed its owner while it was read, and output to a pipe cannot be rolled back: try again, or write to a file',
   );

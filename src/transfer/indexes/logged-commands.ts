@@ -73,7 +73,7 @@ function removalOf(action: string, [, name = EMPTY, option = EMPTY]: Args): Args
 
 function refusalOf(action: string, args: Args): string | undefined {
   if (action === 'synupdate') return 'synonyms are not supported';
-  if (action === 'internal_update') return 'those of valkey-search need move-in --by scan';
+  if (action === 'internal_update') return 'valkey-search indexes need move-in --by scan';
   if (action.startsWith('alias')) return undefined;
   // With ADD removed, the arguments of FT.ALTER can be validated as an FT.CREATE of the new fields.
   const addAt = action === 'alter' ? args.findIndex((word, at) => at > 2 && isWord(word, 'add')) : -1;

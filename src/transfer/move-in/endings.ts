@@ -11,7 +11,8 @@ import { liftingOf } from './fence-settings.ts';
 type Say = (line: string) => void;
 
 export function wayBackOf({ fences, unfenced = [] }: MoveRecord): readonly string[] {
-  const open = (name: string): string => `${name} is not fenced: what it takes from now on is not copied`;
+  const open = (name: string): string =>
+    `${name} is not fenced: writes that it accepts from now on are not copied`;
   if (fences.length === 0) return [open('the source')];
   const lines = fences.map((fence) => {
     const who = fence.isReplica === true ? 'its replica' : 'the source';
@@ -54,6 +55,6 @@ export async function giveUpWithoutSpool(context: Context, say: Say): Promise<vo
   if (state.stage === 'out') throw moveError(`${moveText(state)}: move-out --give-up ends that`);
   await api.giveUp(state.id);
   say(
-    'given up: the keys are deleted, but no functions; if a cut-over had begun, check min-replicas-to-write at the source',
+    'given up: the keys are deleted, but the functions are kept; if a cut-over had begun, check min-replicas-to-write at the source',
   );
 }

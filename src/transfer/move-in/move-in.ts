@@ -54,7 +54,7 @@ export function reportDone(
 ): void {
   for (const line of wayBackOf(record)) say(line);
   if (order?.kind === 'give-up')
-    throw moveError('this move is cut over, and cannot be given up: move-out leads back');
+    throw moveError('this move is cut over, and cannot be given up: use move-out to go back');
   say('cut over already; another move needs another --dir');
 }
 

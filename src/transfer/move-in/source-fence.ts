@@ -143,13 +143,13 @@ export class SourceFence implements Fence {
   #expectNoWrites(observations: readonly Observation[]): void {
     const write = observations.find(({ isWrite }) => isWrite);
     const advice = this.#isFenced ? '; scripts pass the fence before Redis 7: stop the writers yourself' : '';
-    if (write !== undefined) throw moveError(`the writers do not stand still: ${write.line}${advice}`);
+    if (write !== undefined) throw moveError(`the source is still receiving writes: ${write.line}${advice}`);
     const [doubt] = observations;
     if (doubt === undefined) return;
     const unwatched = `the writers cannot be watched: ${doubt.line}`;
     if (this.#options?.isUnverified !== true)
       throw moveError(
-        `${unwatched}; if you are sure that they stand still, say --writers-stopped --unverified`,
+        `${unwatched}; if you are sure that they are stopped, pass --writers-stopped --unverified`,
       );
     this.#deps.say(unwatched);
   }

@@ -101,9 +101,9 @@ function warningsOf(facts: OutFacts): readonly Rule[] {
   return [
     [lacking.length > 0, 'warning', `lacks ${callsText(lacking)}`],
     [evictsBy !== undefined, 'warning', `evicts keys (${evictsBy}): the move stops if it does`],
-    [!countsEvictions, 'warning', 'does not tell whether it evicts keys: run compare before the cut-over'],
-    [aheadMs === undefined, 'warning', 'does not tell the time: if its clock is ahead, keys expire early'],
-    [version === '', 'warning', `does not tell its version: a move needs ${VERSION_MIN}.0 or later`],
+    [!countsEvictions, 'warning', 'does not report whether it evicts keys: run compare before the cut-over'],
+    [aheadMs === undefined, 'warning', 'does not answer TIME: if its clock is ahead, keys expire early'],
+    [version === '', 'warning', `does not report its version: a move needs ${VERSION_MIN}.0 or later`],
     [
       dividesKeys,
       'warning',

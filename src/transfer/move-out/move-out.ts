@@ -41,7 +41,7 @@ export interface MoveOutOptions {
 export function reportDone(order: OrderOptions | undefined, say: (line: string) => void): void {
   say(WAY_BACK);
   if (order?.kind === 'give-up')
-    throw moveError('this move is cut over, and cannot be given up: move-in leads back');
+    throw moveError('this move is cut over, and cannot be given up: use move-in to go back');
   say('cut over already');
 }
 

@@ -120,7 +120,7 @@ export async function sendOrder(
     holder.destroy();
   }
   const why = signal.aborted
-    ? 'interrupted: the running move says what has come of it'
+    ? 'interrupted: see the output of the running move for the outcome'
     : 'the running move has ended without an answer: run this again at once, since writers may be held';
   throw new PiazzaError('UNCERTAIN', why, false);
 }

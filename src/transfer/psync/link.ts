@@ -110,7 +110,7 @@ export class Link {
     const socket = new ReplicaSocket(source.endpoint, signal);
     const timer = setInterval(() => {
       if (source.endpoint === socket.endpoint) this.acknowledge(this.#committed);
-      else socket.close('it is no master any more');
+      else socket.close('it is no longer a master');
     }, ACK_MS);
     try {
       const spool = await this.#handshake(socket);

@@ -93,6 +93,6 @@ async function countsFrom(first: number, server: Counted): Promise<readonly KeyC
 
 function countIn(reply: Reply, { name }: Counted): KeyCount {
   if (typeof reply === 'number') return { keys: reply, expiring: undefined };
-  const why = reply instanceof Failure ? reply.text : 'its answer is no number';
+  const why = reply instanceof Failure ? reply.text : 'its answer is not a number';
   throw moveError(`${name} does not tell which databases have keys, by INFO or by SELECT and DBSIZE: ${why}`);
 }

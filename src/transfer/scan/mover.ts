@@ -154,7 +154,7 @@ export class ScanMover implements Mover {
     this.#isUntracked = source.reports === 'none';
     if (this.#isUntracked)
       this.#sayOnce(
-        'the source forbids CLIENT TRACKING, so all is copied at the cut-over, while writers stand still',
+        'the source forbids CLIENT TRACKING, so everything is copied at the cut-over, while writes are stopped',
       );
     if ((await source.libraries()) === undefined)
       this.#sayOnce('the source forbids FUNCTION DUMP, so its functions are not copied');

@@ -56,4 +56,7 @@ export class Backoff {
 }
 
 const notShown = (index: number, ms: number): RefusedError =>
-  new RefusedError('TRYAGAIN', `no slave could show partition ${index} for ${ms / 1_000} seconds`);
+  new RefusedError(
+    'TRYAGAIN',
+    `no slave could provide a snapshot of partition ${index} for ${ms / 1_000} seconds`,
+  );

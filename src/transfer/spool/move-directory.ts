@@ -98,7 +98,9 @@ async function prepare(dir: string, recordFile: string): Promise<void> {
   const names = await readdir(dir);
   // The record file is acceptable: another process may just have begun a move here.
   if (!names.includes(recordFile) && !names.every((name) => isAllowedWithout(recordFile, name)))
-    throw new UsageError(`${dir} is no spool, and is not empty: name a new directory with --dir`);
+    throw new UsageError(
+      `${dir} is neither empty nor the directory of a move: name a new directory with --dir`,
+    );
   // The directory may be a volume that belongs to another user. The files in it are private anyway.
   await chmod(dir, FOLDER_MODE).catch((error: unknown) => {
     if (codeOf(error) !== 'EPERM') throw error;

@@ -117,7 +117,7 @@ describe('backup', () => {
         const { world, piped, opened } = worldOf(slaves);
         const { status, err } = await told(world, 'backup', 'pipe', ...more);
         expect([status, opened]).to.deep.equal([1, ['pipe']]);
-        expect(err.at(-1)).to.match(/^TRYAGAIN a partition changed its owner while it was read.*begin again/);
+        expect(err.at(-1)).to.match(/^TRYAGAIN a partition changed its owner while it was read.*try again/);
         expect(() => read(Buffer.concat(piped))).to.throw('is cut off');
       });
     }
@@ -211,7 +211,7 @@ describe('backup', () => {
     });
 
     it('begins anew if a slave was not held until the end, or its snapshot is gone', async () => {
-      slaves.refusals.set('TAKE 2', 'NO s2 let its writes go on before all others had paused');
+      slaves.refusals.set('TAKE 2', 'NO s2 resumed writes before all other slaves had paused');
       slaves.refusals.set('HOLD 3', 'GONE').set('FILL 5', 'GONE');
       slaves.instead.set(9, GONE);
       const { world, files, opened } = worldOf(slaves);
@@ -338,6 +338,9 @@ describe('backup', () => {
 
   it('gives up if nothing comes for long', async () => {
     const { status, err } = await backUpAfterWaits(4_000);
-    expect([status, ...err]).to.deep.equal([1, 'TRYAGAIN no slave could show partition 0 for 600 seconds']);
+    expect([status, ...err]).to.deep.equal([
+      1,
+      'TRYAGAIN no slave could provide a snapshot of partition 0 for 600 seconds',
+    ]);
   });
 });

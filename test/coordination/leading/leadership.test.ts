@@ -164,7 +164,7 @@ describe('a coordination server without a journal', () => {
     bench.look(0, 60_000);
     expect(bench.sources).to.deep.equal([]);
     expect(bench.leadership.keeping.trouble).to.include(
-      'our directory has no metadata log, and none of a has that of their cluster',
+      'our directory has no metadata log, and none of a has a replica of it',
     );
     // It hangs up now and then, and comes back.
     bench.leadership.closed(link, instant(60_000));

@@ -255,7 +255,7 @@ describe('a slave that has persisted more than the journal knows (N4)', () => {
   it('is refused if nothing here is its own: anybody could say that', () => {
     const { bench } = founded('ab');
     bench.register('c', { epoch: epoch(2 ** 47) });
-    expect(bench.lastSent('c', 'refused').why).to.contain('has only come to');
+    expect(bench.lastSent('c', 'refused').why).to.contain('is only at epoch');
     bench.register('c');
     bench.persist();
     bench.says('c', { kind: 'outdated', partition: P, epoch: epoch(2 ** 47) });

@@ -110,7 +110,7 @@ export const situations = {
     cause: restartWithWrongClock,
     ...GOES_ON,
     condition: 'healthy',
-    culprit: 'machine REPLICA is sick: its clock is contradicted by the others',
+    culprit: "machine REPLICA is sick: its clock disagrees with the other machines' clocks",
     advice: 'set its clock, and run NTP',
   },
   'damaged-replica': {

@@ -139,7 +139,11 @@ export const once: readonly Bug[] = [
       'A write that its client has numbered is done however late it comes, also if it was done before.',
     test: 'test/slave/serving/request.test.ts',
     edits: [
-      { file: KNOWN, find: "  if (now >= until) return untimely(now, 'its time is over');\n", replace: '' },
+      {
+        file: KNOWN,
+        find: '  if (now >= until) return untimely(now, "the write\'s deadline has passed");\n',
+        replace: '',
+      },
     ],
   },
   {

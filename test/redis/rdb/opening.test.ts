@@ -102,12 +102,14 @@ describe('formats of dumps', () => {
     expect(valueIn(sealed(...metadata, 0, 'x', 14, 0), 1_000)?.value?.toString()).to.equal('x');
   });
 
-  it('say what a dump lacks that begins an append-only directory, or was saved while slots arrived', () => {
+  it('say what a dump lacks that begins an append-only directory, or was saved while that node was importing slots arrived', () => {
     const gapOf = (opening: string, ...parts: readonly Part[]): string | undefined =>
       readerAfter(fileOf(opening, ...parts, 0, 'a', '1')).reader.gap;
     expect(gapOf(REDIS, 250, 'aof-base', 0xc0, 0)).to.equal(undefined);
     expect(gapOf(REDIS, 250, 'aof-base', 0xc0, 1)).to.match(/append-only directory.*redis-cli --rdb/);
-    expect(gapOf(VALKEY, 243, 'job', 2, 0, 5, 9, lengthOf(900))).to.match(/^was saved while slots/);
+    expect(gapOf(VALKEY, 243, 'job', 2, 0, 5, 9, lengthOf(900))).to.match(
+      /^was saved while that node was importing slots/,
+    );
   });
 
   it('have the hashes of Redis 8.10, whose field names stand in templates', () => {

@@ -239,11 +239,11 @@ describe('a reader of dumps', () => {
     expect(told('')).to.equal('is empty');
     expect(told('\x1f\x8b\x08\0\0\0\0\0\0\0')).to.equal('is compressed with gzip: unpack it first');
     expect(told('\x28\xb5\x2f\xfd\x04\x58\x01\0\0\0')).to.equal('is compressed with zstd: unpack it first');
-    expect(told('{"key":"a","value":"1"}')).to.equal('is text, and no dump of Redis');
-    expect(told('hi')).to.equal('is text, and no dump of Redis');
+    expect(told('{"key":"a","value":"1"}')).to.equal('is a text file, not a Redis dump');
+    expect(told('hi')).to.equal('is a text file, not a Redis dump');
     expect(told('*2\r\n$6\r\nSELECT')).to.match(/^is a list of commands/);
     expect(told('\xff\xfeR\0E\0D\0I\0S\0')).to.match(/^was saved as text/);
-    expect(told('\0\x01\x02\x03\0\0\0\0\0')).to.match(/^is no dump of Redis/);
+    expect(told('\0\x01\x02\x03\0\0\0\0\0')).to.match(/^is not a Redis dump/);
   });
 
   it('refuses a dump that was cut or changed at any place', () => {

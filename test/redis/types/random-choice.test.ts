@@ -32,7 +32,7 @@ describe('random elements', () => {
       Refusal,
       'LIMIT an answer has at most 1048576',
     );
-    expect(() => chosenFrom([Buffer.alloc(1 << 20)], -600, prng(1))).to.throw(Refusal, 'at most 512 MiB');
+    expect(() => chosenFrom([Buffer.alloc(1 << 20)], -600, prng(1))).to.throw(Refusal, 'limited to 512 MiB');
   });
 
   it('are counted as Redis counts them', () => {

@@ -155,7 +155,11 @@ describe('a slave that is to leave', () => {
     bench.persist();
     bench.feed({ kind: 'leave' });
     bench.effects = [];
-    const staying = { kind: 'refused', why: 'others count on its data again', isFinal: false };
+    const staying = {
+      kind: 'refused',
+      why: 'this slave has become a member of a partition again',
+      isFinal: false,
+    };
     bench.control({ kind: 'drained' });
     bench.control({ kind: 'drained' });
     expect(bench.effects).to.deep.equal([staying, staying]);

@@ -148,7 +148,7 @@ describe('cutting', () => {
     const bench = new HistoryBench('3 3 3', 2);
     expect(() => {
       cutAfter(bench.replica, 1, bench.host);
-    }).to.throw(OtherHistory, '1 is history up to 2 and must not be cut');
+    }).to.throw(OtherHistory, 'cannot truncate the log after entry 1: it is committed up to 2');
     cutAfter(bench.replica, 2, bench.host);
     expect(bench.end).to.equal('3.2');
   });

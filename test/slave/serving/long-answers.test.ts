@@ -68,7 +68,7 @@ describe('a long answer of a slave', () => {
       }
       expect(found).to.deep.equal(words);
       expect(parts).to.equal(20);
-      expect(ask(`PIAZZA PART ${name} 0`)).to.match(/^-CLUSTERDOWN .*forgotten/);
+      expect(ask(`PIAZZA PART ${name} 0`)).to.match(/^-CLUSTERDOWN .*expired/);
     });
 
     it('is forgotten if nobody asks, and given at once if there are many', () => {

@@ -91,7 +91,7 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   ],
   'a machine without a zone': [
     { ...inZones('x', undefined, 'z'), status: ZONE_SAFE },
-    /^warning zones: others have a zone, but not machine b:6379 → restart/,
+    /^warning zones: no zone is set for machine b:6379, although other servers have one → restart/,
   ],
   'a zone that is needed': [
     { ...inZones('x', 'x', 'y'), status: ZONE_UNSAFE },
@@ -152,7 +152,7 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
         lost: [0, 1].map((partition) => ({ partition, slaves: ['b'] })),
       },
     },
-    /^error replicas: no live slave has the keys of 2 partitions → start one of those that had them: b\./,
+    /^error replicas: no live slave has the keys of 2 partitions → start one of the servers that had the data: b\./,
   ],
   'a cluster that has not begun': [{ status: { state: 'unavailable' } }, /^error replicas: .*no keys yet/],
   'copies that are being made': [
@@ -254,7 +254,7 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
       status: { epoch: 2 ** 44, state: 'unavailable', lost: [{ partition: 0, slaves: ['b-6379'] }] },
       reaches: { 'tcp b:6379': 'refused' },
     },
-    /^error replicas: .* → start one of those that had them/,
+    /^error replicas: .* → start one of the servers that had the data/,
     /^error machines: machine b:6379 is down → start machine b:6379 again/,
   ],
   'UDP that does not reach a standby': [

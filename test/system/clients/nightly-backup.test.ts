@@ -69,7 +69,7 @@ describe('the backup each night', function () {
   it('removes none when the new one is not whole', async () => {
     const end = await night('echo nothing > new.rdb');
     expect(end.status).to.equal(1);
-    expect(end.err).to.contain('new.rdb is text, and no dump of Redis');
+    expect(end.err).to.contain('new.rdb is a text file, not a Redis dump');
     expect(readdirSync(dir)).to.include.members(earlier);
   });
 });

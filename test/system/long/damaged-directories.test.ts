@@ -64,7 +64,7 @@ describe('a piazza-server with a damaged directory', function () {
     const dir = partOf(server, 'slave');
     deleteLog(dir);
     await until('a warning', async () =>
-      server.program.errors.join().includes('a checkpoint is to replace it'),
+      server.program.errors.join().includes('a checkpoint will replace the damaged part of the log'),
     );
     await pause(CHECKPOINT_MS);
     expect(await ask(server, 'SET', 'later', 'written-after')).to.equal('OK');

@@ -46,7 +46,7 @@ describe('large commands and replies', function () {
     await client.ask(['SET', 'large', VALUE]);
     expect((await client.ask(['MGET', ...many(5, () => 'large')])).length).to.be.above(80 * MIB);
     const reply = await client.transact([...many(17, () => ['GET', 'large']), ['DEL', 'large']]);
-    expect(beginningOf(reply)).to.match(/^-LIMIT a write answers with at most 256 MiB/);
+    expect(beginningOf(reply)).to.match(/^-LIMIT the reply to a write may not exceed 256 MiB/);
     expect(await client.tell(['MGET', ...many(10_000, () => 'large')])).to.match(/^-LIMIT a reply has/);
     expect(await client.tell(['DEL', 'large'])).to.equal(':1');
   });

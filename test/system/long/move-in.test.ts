@@ -134,7 +134,7 @@ describeWith(redis7(), 'a move in', function (program) {
     );
     const writer = setInterval(() => void old.first.incr('counter'), 50);
     const refused = await moveIn('--cut-over', '--writers-stopped').finally(() => clearInterval(writer));
-    expect(refused.err).to.contain('not cut over: the writers do not stand still');
+    expect(refused.err).to.contain('not cut over: the source is still receiving writes');
     expect((await moveIn('--cut-over', '--writers-stopped')).status).to.equal(0);
     expect(await piazza.get('counter')).to.equal(await old.first.get('counter'));
 

@@ -98,7 +98,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
   it('fail over and restart while DNS gives addresses that nobody has, and say so', async () => {
     setZone({ addresses: Object.fromEntries(NAMES.map((name, at) => [name, `10.0.0.${101 + at}`])) });
     await failOver();
-    await untilDoctorSays('DNS gives an address at which no server answers');
+    await untilDoctorSays('no server answers at the address that DNS gives');
   });
 
   it('follow a name to a new address, and fail over', async () => {

@@ -143,7 +143,7 @@ describe('the file of the tables', () => {
     const [, fresh] = placeOf(dir, 'data.mdb', 'fresh');
     overwrite(path, fresh - (fresh % PAGE_BYTES) + 16, old.subarray(16));
     for (const key of [VICTIM, next])
-      expect(() => tables.get(key)).to.throw(BrokenStore, 'was not written so');
+      expect(() => tables.get(key)).to.throw(BrokenStore, 'differs from what was written');
   });
 
   it('does not call a key absent in a snapshot', async () => {

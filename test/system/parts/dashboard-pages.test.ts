@@ -121,7 +121,7 @@ describe('the pages of the dashboard', () => {
       const [{ address: gateway }] = (await (await post('/servers', {})).json()) as readonly ConsoleServer[];
       expect(await ask({ commands: ['ping'], server: gateway })).to.deep.equal([{ status: 'PONG' }]);
       expect(await ask({ commands: ['ping'], server: new URL(address).host })).to.deep.equal([
-        { error: 'ERR this is no running server of the cluster' },
+        { error: 'ERR this address is not a running server of the cluster' },
       ]);
     });
 

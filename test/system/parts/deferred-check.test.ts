@@ -132,7 +132,7 @@ describe('the deferred check of a large store', () => {
     it(`finds a damaged ${what} that nobody reads`, async () => {
       await restart(() => flip(text, 7));
       const thrown = await confirm().catch(String);
-      expect(`${told[0]}: ${thrown}`).to.match(/^damaged|^checked: .*its sum says/);
+      expect(`${told[0]}: ${thrown}`).to.match(/^damaged|^checked: .*but its checkpoint record says/);
     });
   }
 

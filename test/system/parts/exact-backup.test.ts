@@ -84,7 +84,7 @@ describe('an exact backup', function () {
     const words = ['--connect', `${HOST}:${cluster.ports.port}`, 'backup', '--exact', file];
     for (let tries = 1; ; tries += 1) {
       const end = await runTool(process.execPath, [programFile('piazza-client'), ...words]);
-      if (tries === TRIES || !/^TRYAGAIN s\d (could not pause|let its writes go on)/.test(end.err))
+      if (tries === TRIES || !/^TRYAGAIN s\d (could not pause|resumed writes before)/.test(end.err))
         return end;
       expect([end.status, existsSync(file)]).to.deep.equal([1, false]);
     }

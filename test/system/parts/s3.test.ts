@@ -70,7 +70,7 @@ describe('a bucket of S3', () => {
     ['always throttles', refusal(503, 'SlowDown'), '503 SlowDown'],
     ['is in another region', [301, '', { 'x-amz-bucket-region': 'eu-west-1' }], 'give --region eu-west-1'],
     ['is a web server', [200, '<html></html>'], 'a list that is broken'],
-    ['repeats its token', page([], 'x'), 'does not go on'],
+    ['repeats its token', page([], 'x'), 'cannot be continued'],
     ['has no order', page(['2', '1']), 'out of order'],
   ] as const)
     it(`is never taken for empty if it ${what}`, async () => {

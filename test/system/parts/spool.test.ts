@@ -148,7 +148,7 @@ describe('the spool of a move', () => {
   it('is never made of a directory with other things in it', async () => {
     mkdirSync(folder);
     expect(await failureOf(MoveDirectory.open(dir, SPOOL_RECORD, () => undefined))).to.contain(
-      'is no spool, and is not empty',
+      'is neither empty nor the directory of a move',
     );
     writeFileSync(join(dir, 'move.json'), '{"of":"another program"}');
     expect(await failureOf(MoveDirectory.open(dir, SPOOL_RECORD, () => undefined))).to.contain(

@@ -183,7 +183,7 @@ describe('the applier', () => {
           'latin1',
         ),
         'the dump is cut off or damaged: it ends in the middle, after 20 bytes': whole.subarray(0, 20),
-        'the dump is text, and no dump of Redis': Buffer.from('hello, world'),
+        'the dump is a text file, not a Redis dump': Buffer.from('hello, world'),
         'Piazza cannot hold 1 key of a missing database: "b"; --skip leaves keys out': dumpOf([
           string('a'),
           string('b', { database: 16 }),
@@ -329,7 +329,7 @@ describe('the applier', () => {
       [['RESTORE-ASKING a 0 x'], /^keys are moving between the masters/],
       [['EVAL x 1 a'], /set lua-replicate-commands to yes/],
       [['SELECT 16384'], /^database "16384" is used/],
-      [['PING', 'EXEC'], /^the stream is damaged behind offset 1014: EXEC is out of place$/],
+      [['PING', 'EXEC'], /^the stream is damaged after offset 1014: EXEC is out of place$/],
       [['INCR'], /wrong number of arguments/],
     ];
     for (const [lines, why] of stops)
@@ -340,10 +340,10 @@ describe('the applier', () => {
       const whyAt = (text: string): Promise<string> =>
         whyOf(new Scene({ stream: Buffer.from(text, 'latin1') }));
       expect(await whyAt('*1\r\n$x\r\n')).to.equal(
-        'the stream is damaged behind offset 1000: Protocol error: invalid bulk length',
+        'the stream is damaged after offset 1000: Protocol error: invalid bulk length',
       );
       expect(await whyAt('SET a 1\r\n')).to.equal(
-        'the stream is damaged behind offset 1000: it has text that is no command',
+        'the stream is damaged after offset 1000: it has text that is not a command',
       );
     });
 

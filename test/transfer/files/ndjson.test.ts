@@ -127,7 +127,7 @@ describe('a record', () => {
     '{"key":"k","value":["a","a"],"type":"set"}': 'is a set with the same item twice',
     '{"key":"k","value":["a"],"type":"hash"}': 'is a hash with a field without a value',
     '{"key":"k","value":["a"],"type":"zset"}': 'is a zset with a member without a score',
-    '{"key":"k","value":["a","b"],"type":"zset"}': 'is a zset with a score that is no number',
+    '{"key":"k","value":["a","b"],"type":"zset"}': 'is a zset with a score that is not a number',
     '{"key":"k","value":1234,"encoding":"base64"}': 'must be a string',
     '{"key":"k","value":"%%","encoding":"base64"}': 'is not the base64',
     '{"key":"k","value":"v","encoding":"latin1"}': 'must be in the encoding utf8 or base64',

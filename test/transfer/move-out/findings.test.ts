@@ -30,9 +30,9 @@ describe('the check of a move out', () => {
   });
 
   const cases: readonly (readonly [Partial<OutFacts>, string])[] = [
-    [{ countsEvictions: false }, 'warning: new:6379 does not tell whether it evicts keys'],
-    [{ aheadMs: undefined }, 'warning: new:6379 does not tell the time'],
-    [{ version: '' }, 'warning: new:6379 does not tell its version'],
+    [{ countsEvictions: false }, 'warning: new:6379 does not report whether it evicts keys'],
+    [{ aheadMs: undefined }, 'warning: new:6379 does not answer TIME'],
+    [{ version: '' }, 'warning: new:6379 does not report its version'],
     [{ keys: 1 }, 'obstacle: new:6379 has 1 key'],
     [{ libraries: 2 }, 'obstacle: new:6379 has functions'],
     [{ indexes: 1 }, 'obstacle: new:6379 has search indexes'],

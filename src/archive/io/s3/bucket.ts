@@ -104,7 +104,7 @@ export class S3Bucket implements Bucket {
       ({ body }) => pageIn(body.toString().trimEnd()),
     );
     if (page === undefined || (page.token !== undefined && page.token === from['continuation-token']))
-      throw new ArchiveError(`${this.place} gives a list that does not go on`);
+      throw new ArchiveError(`${this.place} returns a listing that cannot be continued`);
     return page;
   }
 

@@ -106,7 +106,7 @@ function nameOf(bytes: Buffer): { readonly key: string; readonly keyEncoding?: '
 function summaryOf({ keys, different, changing, libraries = [], indexes = [] }: Outcome): string {
   return [
     `compared ${counted(keys, 'key', 'keys')}: ${different === 0 ? 'none differs' : counted(different, 'differs', 'differ')}`,
-    ...(changing === 0 ? [] : [`${changing} never held still`]),
+    ...(changing === 0 ? [] : [`${changing} kept changing and could not be compared`]),
     ...(libraries.length === 0
       ? []
       : [counted(libraries.length, 'function library differs', 'function libraries differ')]),

@@ -37,12 +37,12 @@ const OPTIONS = {
   ...ORDER_OPTIONS,
   unverified: {
     type: 'boolean',
-    describe: 'with --writers-stopped: go on although the source does not show whether they stand still',
+    describe: 'with --writers-stopped: continue even if the source cannot confirm that writes have stopped',
   },
   listen: {
     type: 'string',
     requiresArg: true,
-    describe: 'seconds for which late writes at the source are named after the cut-over',
+    describe: 'seconds to watch the source for late writes after the cut-over',
     defaultDescription: `${LISTEN_SECONDS}; with --cut-over, 0`,
   },
 } as const;

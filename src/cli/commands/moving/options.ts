@@ -44,7 +44,7 @@ export const ORDER_OPTIONS = {
   pause: {
     type: 'string',
     requiresArg: true,
-    describe: 'with --cut-over: seconds for which writers may be held before it is undone',
+    describe: 'with --cut-over: seconds for which writes may be blocked before the cut-over is rolled back',
     defaultDescription: `${PAUSE_SECONDS}`,
   },
   'writers-stopped': {

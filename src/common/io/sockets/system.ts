@@ -277,7 +277,7 @@ export class System {
   }
 
   #checked(result: number): number {
-    if (result < 0) throw new Error(`a call of the system failed with error ${this.#errno()}`);
+    if (result < 0) throw new Error(`a system call failed with error ${this.#errno()}`);
     return result;
   }
 }

@@ -41,7 +41,7 @@ export async function openUnixDoor(
 async function removeStale(path: string): Promise<void> {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined) return;
-  if (!found.isSocket()) throw new Error('there is a file of this name, and it is no socket');
+  if (!found.isSocket()) throw new Error('a file with this name exists and is not a socket');
   const probe = connect(path);
   try {
     await once(probe, 'connect');

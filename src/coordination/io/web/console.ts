@@ -86,7 +86,8 @@ export async function run(
   { at: gateway, servers, secret, mayWrite, names }: ConsoleOptions,
 ): Promise<readonly Buffer[] | Unanswered> {
   const at = server === undefined ? gateway() : servers().find((one) => formatAddress(one) === server);
-  if (at === undefined) return { status: 400, error: 'ERR this is no running server of the cluster' };
+  if (at === undefined)
+    return { status: 400, error: 'ERR this address is not a running server of the cluster' };
   const parsed = given.map(argsOf);
   const commands = parsed.filter((args) => typeof args !== 'string');
   const error =

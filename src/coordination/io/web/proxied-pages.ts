@@ -113,12 +113,12 @@ export class ProxiedPages {
   }
 
   async #untilOneCloses(): Promise<void> {
-    if (this.#waiting.size >= WAITING_MAX) throw new Error('too many are open');
+    if (this.#waiting.size >= WAITING_MAX) throw new Error('too many pages are open');
     let wake = (): void => undefined;
     const closed = new Promise<true>((resolve) => this.#waiting.add((wake = () => resolve(true))));
     const hasClosed = await inTime(closed, WAIT_MS_MAX);
     this.#waiting.delete(wake);
-    if (hasClosed === undefined) throw new Error('too many are open');
+    if (hasClosed === undefined) throw new Error('too many pages are open');
   }
 
   async #read(id: string): Promise<Reply> {

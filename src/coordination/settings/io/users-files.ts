@@ -40,7 +40,7 @@ const unreachable =
   'not all servers can read the new users file now: bring them back, take them out of the list, or use ACL SETUSER. Nothing was changed';
 
 const differing = (servers: readonly string[]): string =>
-  `the users file is another, or invalid, at ${servers.join(', ')}: give all servers the same one. Nothing was changed`;
+  `the users file is different or invalid at ${servers.join(', ')}: give all servers the same file. Nothing was changed`;
 
 export interface Declarer {
   readonly declared: DeclaredUsers | undefined;
@@ -226,7 +226,7 @@ export class UsersFiles {
    */
   #checkText(file: string | undefined): void {
     if (file === undefined || !existsSync(file) || isUtf8(plainBytes(readFileSync(file)))) return;
-    this.#deps.log.warn(`${file} ${NOT_UTF8}, or only those can log in whose program sends the same bytes`);
+    this.#deps.log.warn(`${file} ${NOT_UTF8}, or only clients that use the file's encoding can log in`);
   }
 
   async #renew(file: string): Promise<void> {
@@ -239,7 +239,10 @@ export class UsersFiles {
       if (refusal !== undefined) log.warn(`${file} has changed: ${refusal}`);
       else if (isInForce(declared, users()))
         log.info(`${file} has changed: its passwords are in force at every server`);
-      else log.info(`${file} has changed: all of that is in force when the other servers have the same file`);
+      else
+        log.info(
+          `${file} has changed: the change takes full effect when the other servers have the same file`,
+        );
     } catch (error) {
       log.warn(`${file} has changed, but the old password stays in force: ${messageOf(error)}`);
     }

@@ -33,7 +33,7 @@ export function NewKey({ database, onAdded, onClose }: NewKeyProps) {
     await apply(
       { database, key },
       {
-        checks: [{ command: ['EXISTS', key], is: '0', otherwise: 'There is such a key already.' }],
+        checks: [{ command: ['EXISTS', key], is: '0', otherwise: 'This key already exists.' }],
         writes: seconds === '' ? writes : [...writes, ['EXPIRE', key, seconds]],
       },
     );

@@ -54,7 +54,7 @@ const addingToObject = (object: Value): Editing => ({
     const absent: Check = {
       command: ['JSON.TYPE', key, path],
       is: undefined,
-      otherwise: 'There is such a member already. Nothing was written.',
+      otherwise: 'This member already exists. Nothing was written.',
     };
     return editOf(object, [sameType(key, object), absent], ['JSON.SET', key, path, json]);
   },

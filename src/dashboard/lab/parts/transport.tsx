@@ -32,10 +32,10 @@ export function Transport({ lab }: { readonly lab: Lab }) {
       <button class="main" onClick={() => (isPlaying ? lab.pause() : lab.play())}>
         {isPlaying ? 'Pause' : 'Play'}
       </button>
-      <button aria-label="10 ms on" onClick={step(10)}>
+      <button aria-label="10 ms forward" onClick={step(10)}>
         +10
       </button>
-      <button aria-label="100 ms on" onClick={step(100)}>
+      <button aria-label="100 ms forward" onClick={step(100)}>
         +100 ms
       </button>
       <select

@@ -21,7 +21,7 @@ export interface Batch {
 const NAME_BYTES_MAX = 256;
 
 const tooLong = new Failure(`ERR an id or a source has at most ${NAME_BYTES_MAX} bytes`);
-const badOffset = new Failure('ERR a mark is a whole number from 0 to 2^53 - 1');
+const badOffset = new Failure('ERR an offset (mark) must be an integer from 0 to 2^53 - 1');
 
 /** Parses the arguments after APPLY. */
 export function batchIn(words: readonly Buffer[], partitions: number | undefined): Batch | Failure {
@@ -34,7 +34,8 @@ export function batchIn(words: readonly Buffer[], partitions: number | undefined
   const to = markIn(after);
   if (from === undefined || to === undefined) return badOffset;
   // If the offset did not change, nothing would record that the batch was applied.
-  if (from === to && pieces.length > 0) return new Failure('ERR a batch with commands must change the mark');
+  if (from === to && pieces.length > 0)
+    return new Failure('ERR a batch with commands must change the offset (mark)');
   return { id: id.toString('latin1'), source, partition, from, to, pieces };
 }
 

@@ -61,7 +61,7 @@ const rows = {
   status: query('', 'The state of the cluster and its slaves, as JSON'),
   where: query('key', "The key's slot, partition, owner and replicas, as JSON"),
   ring: query('', 'The tokens on the ring and the owner of each partition, as JSON'),
-  events: query('[since]', 'The events with a number above that one, as JSON'),
+  events: query('[since]', 'The events after the given event number, as JSON'),
   keyrange: query('', 'KEYRANGE as JSON'),
   keyrange_read: query('', 'KEYRANGE_READ as JSON'),
   scan: {
@@ -134,7 +134,7 @@ const rows = {
   },
   visitor: {
     syntax: 'address',
-    summary: "The connection is for a browser there, and never counts as a server's",
+    summary: 'Marks the connection as acting for a browser at this address, without server privileges',
     at: ['session'],
   },
   // HELP is open to all users, and has no categories, because older servers could not parse an ACL rule naming it.
@@ -143,7 +143,10 @@ const rows = {
   gateway: greeting('id start [HEARD]', "For clients' commands, whose order must survive a failover (E1)"),
   reader: greeting('', 'For reads that a replica may answer'),
   relay: greeting('', 'For published messages'),
-  resume: internal('partition number', 'The refusals end, and everything comes again, in order'),
+  resume: internal(
+    'partition number',
+    "Stops refusing the partition's commands, which the gateway resends in order",
+  ),
   again: internal('number', 'The next command was sent before, with this number'),
   heard: internal('partition number', 'The gateway has the replies to its writes up to this number (E10)'),
   transact: internal('slot ...', 'MULTI to EXEC as one command'),
@@ -158,7 +161,7 @@ const rows = {
   ),
   served: internal('[partition number]', 'The gateway is there, and has the deliveries up to this number'),
   three: internal('command ...', 'Answers in RESP3'),
-  as: internal('user command ...', 'Its scripts may do what this user may'),
+  as: internal('user command ...', "Runs a command whose scripts have this user's permissions"),
   script: internal('[name text]', 'Later commands name this script'),
   part: internal('name from', 'The next part of a long reply'),
   scanpart: internal('partition after count', 'A page of keys and values'),
@@ -172,7 +175,7 @@ const rows = {
   deliver: internal('...', 'A published message'),
   blocked: internal(
     '[database key ...]',
-    'The slave reports changes of these keys, too; without any, of none',
+    'Adds keys whose changes the slave reports; without arguments, clears them',
   ),
   changes: internal('ON|OFF', 'Whether the slave reports which keys change'),
 } as const satisfies Readonly<Record<string, Row>>;

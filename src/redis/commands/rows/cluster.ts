@@ -12,7 +12,7 @@ export const cluster: readonly Row[] = [
       myid: 'The node ID of this server',
       myshardid: 'The shard ID of this server',
       replicas: 'The replicas of a node',
-      slaves: 'The replicas of a node, by the earlier name',
+      slaves: 'The replicas of a node (the older name of CLUSTER REPLICAS)',
       countkeysinslot: 'How many keys this server has in a slot',
       getkeysinslot: 'Keys that this server has in a slot',
     },

@@ -31,7 +31,7 @@ export const connection: readonly Row[] = [
       caching: 'Whether the keys of the next command are tracked',
       'no-evict': 'Protect this connection from client eviction',
       'no-touch': 'Let the commands of this connection not count as uses of keys',
-      capa: 'Announce capabilities of the client, without effect',
+      capa: 'Announce capabilities of the client',
       reply: 'Turn replies on or off for this connection',
     },
   }),

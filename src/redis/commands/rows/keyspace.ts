@@ -42,7 +42,7 @@ export const ring: readonly Row[] = [
     'flushdb',
     flushdb,
     'Remove all keys of the selected database; refused unless --allow-flush says yes',
-    'as `FLUSHALL`. With `--partitions 1` it is atomic, unless `--databases` is 16384. Beside other databases, over 10,000 keys of database 0 are swapped away, which slows its reads as `SWAPDB` does',
+    'as `FLUSHALL`. With `--partitions 1` it is atomic, unless `--databases` is 16384. If other databases have keys, flushing over 10,000 keys of database 0 swaps it with an empty one, which slows its reads as `SWAPDB` does',
   ),
   write('swapdb', swapdb, 'Swap two databases', {
     remark: 'needs `--partitions 1`; empties client-side caches',

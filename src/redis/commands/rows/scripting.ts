@@ -45,7 +45,7 @@ export const scripting: readonly Row[] = [
       list: 'The libraries with their functions',
       load: 'Add a library, or replace it',
       restore: 'Restore function libraries from a FUNCTION DUMP payload',
-      stats: 'The function that runs, and how many there are',
+      stats: 'The running function, and the number of libraries and functions',
     },
   }),
 ];

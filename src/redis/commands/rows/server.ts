@@ -36,7 +36,7 @@ export const server: readonly Row[] = [
       get: 'The settings that match a pattern',
       set: 'Change settings',
       resetstat: 'Reset the statistics of INFO',
-      rewrite: 'Refused: settings are given when a server starts',
+      rewrite: 'Write the current settings to the configuration file',
     },
   }),
   command('server', 'info', 'Statistics about this server and the cluster', {

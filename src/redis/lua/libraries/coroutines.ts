@@ -36,7 +36,7 @@ const RESUME_STEPS = 4;
 export class CoroutineLost extends Error {
   override readonly name = 'CoroutineLost';
   constructor() {
-    super('a library has kept a coroutine whose run was broken off');
+    super('a function library kept a coroutine from an earlier call that was aborted');
   }
 }
 

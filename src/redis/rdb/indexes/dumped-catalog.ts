@@ -39,13 +39,13 @@ export class DumpedCatalog {
   *readModule(bytes: Arrivals): Reading<void> {
     const id = yield* readExactLength(bytes);
     const type = id & ~ENCODING_MASK;
-    if (type === VALKEY_SEARCH) this.#addUnread('those of valkey-search need move-in --by scan');
+    if (type === VALKEY_SEARCH) this.#addUnread('valkey-search indexes need move-in --by scan');
     if (type !== REDISEARCH) return yield* skipParts(bytes);
     const encoding = Number(id & ENCODING_MASK);
     const { parts, weight } = yield* readParts(bytes, BYTES_MAX - this.#bytes);
     this.#bytes += weight;
     const items = parts && itemsOfRediSearch(parts, encoding);
-    if (items === undefined) this.#addUnread(`those of RediSearch, in encoding ${encoding}, cannot be read`);
+    if (items === undefined) this.#addUnread(`RediSearch indexes in encoding ${encoding} cannot be read`);
     else addAll(this.items, items);
   }
 

@@ -158,7 +158,7 @@ export class Items {
     const { layout } = type;
     if (count % layout.width > 0) return 'a field without a value';
     if (layout.fixedBytes > 0 && this.#scored < count / layout.width) return 'a member without a score';
-    if (this.#hasOddScore) return type.hasTimes === true ? 'an invalid time' : 'a score that is no number';
+    if (this.#hasOddScore) return type.hasTimes === true ? 'an invalid time' : 'a score that is not a number';
     putHead(this.#bytes, type, false);
     const record = this.#bytes.subarray(0, this.#end);
     if (type.isUnique && hasTwice(record, layout, count)) return 'the same item twice';

@@ -43,7 +43,7 @@ export interface ConfigFile {
 const WAITING_MAX = 10_000;
 
 const TOO_MANY = 'too many rewrites are waiting';
-const NOT_HEARD = "this machine has not heard the cluster's users and maxmemory yet";
+const NOT_HEARD = "this machine has not received the cluster's users and maxmemory yet";
 
 export const noFile = new Failure('ERR The server is running without a config file');
 

@@ -120,8 +120,8 @@ const persist: Write = (args, writeSet) => {
 const EXPIRING = { event: 'expire', deletion: 'expired' };
 
 export const expiry: readonly Row[] = [
-  write('expire', expire, 'Let a key expire after so many seconds', EXPIRING),
-  write('pexpire', pexpire, 'Let a key expire after so many milliseconds', EXPIRING),
+  write('expire', expire, 'Set the time to live of a key in seconds', EXPIRING),
+  write('pexpire', pexpire, 'Set the time to live of a key in milliseconds', EXPIRING),
   write('expireat', expireat, 'Let a key expire at a time in seconds', EXPIRING),
   write('pexpireat', pexpireat, 'Let a key expire at a time in milliseconds', EXPIRING),
   read('ttl', ttl, 'In how many seconds a key expires'),

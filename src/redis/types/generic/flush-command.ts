@@ -39,7 +39,7 @@ export function refusalToQueueFlush(
   if (view === undefined) return noView;
   if (view.settings.partitions > 1)
     return new Failure(
-      `ERR '${name}' cannot be part of a transaction unless all keys are together, as with --partitions 1`,
+      `ERR '${name}' cannot be part of a transaction unless the cluster has a single partition (--partitions 1)`,
     );
   if (!supports(view, 'partition-flush'))
     return new Failure(

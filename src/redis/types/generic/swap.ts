@@ -8,7 +8,7 @@ import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { tooEarly } from '../../keyspace/refusal.ts';
 
 const spread = new Failure(
-  'ERR SWAPDB is not allowed in cluster mode: it needs all keys together, as with --partitions 1',
+  'ERR SWAPDB is not allowed in cluster mode: it needs a single partition (--partitions 1)',
 );
 const badFirst = new Failure('ERR invalid first DB index');
 const badSecond = new Failure('ERR invalid second DB index');

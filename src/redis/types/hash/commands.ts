@@ -170,7 +170,7 @@ const hincrbyfloat: Write = (args, writeSet): Reply => {
 
 export const hashCommands: readonly Row[] = [
   write('hset', hset, 'Set fields of a hash', { event: 'hset' }),
-  write('hmset', hmset, 'Set fields of a hash, by its earlier name', { event: 'hset' }),
+  write('hmset', hmset, 'Set fields of a hash (the older form of HSET)', { event: 'hset' }),
   write('hsetnx', hsetnx, 'Set a field of a hash, unless it exists', { event: 'hset' }),
   write('hdel', hdel, 'Delete fields of a hash', { event: 'hdel' }),
   write('hincrby', hincrby, 'Increment a hash field by an integer', { event: 'hincrby' }),

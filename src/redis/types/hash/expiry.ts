@@ -196,8 +196,13 @@ function hsetexEvents(hash: TimedHash, hasTime: boolean, isOver: boolean): reado
 const HEXPIRE = { event: 'hexpire' };
 
 export const fieldExpiry: readonly Row[] = [
-  write('hexpire', expiring('hexpire', FORMS.ex), 'Let fields expire after so many seconds', HEXPIRE),
-  write('hpexpire', expiring('hpexpire', FORMS.px), 'Let fields expire after so many milliseconds', HEXPIRE),
+  write('hexpire', expiring('hexpire', FORMS.ex), 'Set the time to live of fields in seconds', HEXPIRE),
+  write(
+    'hpexpire',
+    expiring('hpexpire', FORMS.px),
+    'Set the time to live of fields in milliseconds',
+    HEXPIRE,
+  ),
   write('hexpireat', expiring('hexpireat', FORMS.exat), 'Let fields expire at a time in seconds', HEXPIRE),
   write(
     'hpexpireat',

@@ -19,7 +19,7 @@ export const BYTES_A_STEP = 1_024;
 
 const MATCHES_MAX = 1 << 22;
 
-const TOO_MANY = limit(`a JSON command handles at most ${MATCHES_MAX} values one by one ${OR_LESS}`);
+const TOO_MANY = limit(`a JSON command can process at most ${MATCHES_MAX} individual values ${OR_LESS}`);
 
 /** @throws Refusal if `count` values are more than one command may hold. */
 export function checkMatches(count: number): void {

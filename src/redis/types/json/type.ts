@@ -18,7 +18,7 @@ const json: JsonForm = {
     const text = bytesOf(value);
     if (typeof text === 'string') return text;
     const refusal = addDocument(text, items);
-    if (refusal !== undefined) return `is no JSON document: ${refusal.text}`;
+    if (refusal !== undefined) return `is not a JSON document: ${refusal.text}`;
     return items.isOver ? 'is a JSON document of more than 128 MiB' : undefined;
   },
 };

@@ -87,7 +87,7 @@ export const listTaking: readonly Row[] = [
     event: lmpopEvent,
     takes: true,
   }),
-  write('lmove', lmove, 'Move an element from an end of a list to one of another', {
+  write('lmove', lmove, 'Pop an element from one list and push it to another', {
     event: lmoveEvent,
     takes: true,
   }),

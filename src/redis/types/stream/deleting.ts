@@ -91,6 +91,8 @@ const deleteBy =
 export const deletingCommands: readonly Row[] = [
   write('xdel', xdel, 'Delete entries of a stream', { event: 'xdel' }),
   write('xack', xack, 'Acknowledge entries for a group', { event: [] }),
-  write('xdelex', deleteBy(false), 'Delete entries, and say what becomes of them in groups', { event: [] }),
+  write('xdelex', deleteBy(false), 'Delete entries, with a policy for their references in consumer groups', {
+    event: [],
+  }),
   write('xackdel', deleteBy(true), 'Acknowledge entries for a group, and delete them', { event: [] }),
 ];

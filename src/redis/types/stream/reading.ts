@@ -244,7 +244,7 @@ function readFrom(source: Source, reader: Reader, writeSet: WriteSet): readonly 
 }
 
 export const readingCommands: readonly Row[] = [
-  read('xread', xread, 'Read the entries behind an id, or block until there are some', {
+  read('xread', xread, 'Read the entries after an id, or block until there are some', {
     blocks: readerBlocking,
     shaped: true,
     remark: 'all keys in one partition; at most a million entries or about 128 MiB at once',

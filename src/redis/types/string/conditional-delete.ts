@@ -37,5 +37,5 @@ const delex: Write = (args, writeSet) => {
 
 export const conditionalDeletes: readonly Row[] = [
   write('delifeq', delifeq, 'Delete a key if it has this value'),
-  write('delex', delex, 'Delete a key, or only if it has a value or does not'),
+  write('delex', delex, 'Delete a key, optionally depending on its value or digest'),
 ];

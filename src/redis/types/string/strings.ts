@@ -72,7 +72,7 @@ export const strings: readonly Row[] = [
   read('strlen', strlen, 'How long a value is'),
   write('append', append, 'Add to the end of a value', { event: 'append' }),
   read('getrange', getrange, 'A part of a value'),
-  read('substr', getrange, 'A part of a value, by its earlier name'),
+  read('substr', getrange, 'A part of a value (the older name of GETRANGE)'),
   write('setrange', setrange, 'Replace a part of a value', {
     event: 'setrange',
   }),

@@ -147,9 +147,9 @@ export const values: readonly Row[] = [
   read('get', get, 'Read a value'),
   write('set', set, 'Write a value', { deletion: 'expired', takes: true }),
   write('setnx', setnx, 'Write a value, unless the key exists'),
-  write('setex', setex, 'Write a value that expires after so many seconds'),
-  write('psetex', psetex, 'Write a value that expires after so many milliseconds'),
-  write('getset', getset, 'Write a value, and read the one before', { takes: true }),
+  write('setex', setex, 'Write a value with a time to live in seconds'),
+  write('psetex', psetex, 'Write a value with a time to live in milliseconds'),
+  write('getset', getset, 'Write a value, and return the old value', { takes: true }),
   write('getdel', getdel, 'Read a value, and delete it', { takes: true }),
   write('getex', getex, 'Read a value, and change when it expires', {
     event: 'expire',

@@ -40,7 +40,7 @@ const INPUT = 'standard input';
 const USAGE = '$0 [redis.conf] [-] [options]';
 
 const EPILOGUE =
-  'The file is one of Redis, and - reads one from standard input. Any directive of Redis can be an option, and any option a line of the file. These directives are followed as in Redis: ' +
+  'The file is a redis.conf; - reads it from standard input. Any directive of Redis can be an option, and any option a line of the file. These directives are followed as in Redis: ' +
   `include, user, rename-command, ${redisNames.join(', ')}.\n\n` +
   'The options above can also be set in the environment (PIAZZA_PORT for --port); the command line wins, then the environment, then the file.';
 

@@ -136,7 +136,8 @@ export class RedisConf implements ConfigFile {
     const changed = values.filter(([name, value]) => said?.get(name) !== value);
     const text = rewritten(plainBytes(bytes).toString('latin1'), changed);
     const fresh = changed.length === 0 ? bytes : savedLike(bytes, Buffer.from(text, 'latin1'));
-    if (fresh.length > FILE_BYTES_MAX) throw new Error('it would be too large: move the users to an aclfile');
+    if (fresh.length > FILE_BYTES_MAX)
+      throw new Error('the config file would be too large: move the users to an aclfile');
     const after = this.#file.setupWith(fresh);
     this.#check(after, 'complaints' in before ? before.complaints.length : 0, wanted);
     const settled = { options: this.#maxmemoryAtStart(after), writtenAt };

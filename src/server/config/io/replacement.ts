@@ -25,7 +25,7 @@ export async function keepText(path: string, text: string): Promise<void> {
 /** Replaces the file, keeping its mode and owner. A file that did not exist is created readable only by this user. */
 export async function replaceFile(path: string, bytes: Buffer): Promise<void> {
   const old = await stat(path).catch(ifMissing);
-  if (old?.isFile() === false) throw new Error(`${path} is no regular file`);
+  if (old?.isFile() === false) throw new Error(`${path} is not a regular file`);
   const temporary = `${path}.piazza-new`;
   await rm(temporary, { force: true });
   try {

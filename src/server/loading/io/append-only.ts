@@ -130,7 +130,8 @@ async function checkPart(part: AofPart, { replay, databases }: PartCheck): Promi
   try {
     for await (const chunk of chunksOf(part)) for (const item of reader.push(chunk)) check(item);
     const bytes = reader.end();
-    if (misfits.count > 0) throw refusal(part.path, `has what Piazza cannot hold: ${misfits.text}`);
+    if (misfits.count > 0)
+      throw refusal(part.path, `contains data that Piazza cannot store: ${misfits.text}`);
     return bytes;
   } catch (error) {
     throw error instanceof DumpError ? refusal(part.path, error.message) : error;

@@ -196,7 +196,7 @@ function sayWhyNot({ id, files, known, log }: Loading): void {
   const { path } = files;
   if (path === undefined) {
     if (files.areExpected && loadedOfferOf(known()) === undefined)
-      log.warn('--load-from has no effect so far, since the cluster has begun without the files of a Redis');
+      log.warn('--load-from has no effect so far, since the cluster has started without Redis data files');
     return;
   }
   if (!files.arePending)

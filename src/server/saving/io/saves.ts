@@ -140,7 +140,9 @@ export class Saves {
       );
     const files = this.#filesOf(this.#needed, isNew ? undefined : warn);
     await files.keepDump().catch((error: unknown) => {
-      this.#options.log.warn(`the dump is kept only once it is replaced: ${messageOf(error)}`);
+      this.#options.log.warn(
+        `cannot back up the existing dump now; it will be backed up when it is replaced: ${messageOf(error)}`,
+      );
     });
     return files.dump();
   }

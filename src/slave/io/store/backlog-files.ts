@@ -31,7 +31,7 @@ export function removeEarlierBacklog(dir: string, log: Log): void {
     try {
       rmSync(join(dir, name));
     } catch (error) {
-      log.warn(`an earlier replication backlog is not deleted: ${messageOf(error)}`);
+      log.warn(`cannot delete an old replication backlog: ${messageOf(error)}`);
     }
 }
 

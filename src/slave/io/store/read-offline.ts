@@ -30,7 +30,8 @@ export async function readOffline<Result>(
   try {
     const identity = readIdentity(store);
     if (identity === undefined) throw new BrokenStore('it has no data of a slave');
-    if ((identity.format ?? 1) > FEATURE_VERSION) throw new BrokenStore('it is of a later version of Piazza');
+    if ((identity.format ?? 1) > FEATURE_VERSION)
+      throw new BrokenStore('it was written by a later version of Piazza');
     const scripts = new Interpreter({ clock: now, log: () => undefined });
     const config = { self: identity, nonce: '', logKeepBytes: 0, copyRate: 0, scripts };
     const state = init(config, store.tables, { now: now(), wall: wallNow() });

@@ -72,7 +72,7 @@ export function isHeldNow({ host, pauses }: State, name: string, now: Instant): 
 }
 
 /** The reason given if a pause was held, but expired before the backup took its snapshot. */
-export const TOO_SHORT = 'let its writes go on before all others had paused';
+export const TOO_SHORT = 'resumed writes before all other slaves had paused';
 
 function whyBroken(
   { begunAt, until, parts, isHeld }: Pause,

@@ -69,7 +69,7 @@ const BACKUP = /^[0-9a-f]{16}$/;
 
 const badBackup = new Failure('ERR a backup is named by 16 hex digits');
 const tooMany = new Failure(
-  'ERR other backups are being made: wait until they are done. One that was broken off counts for a minute',
+  'ERR too many backups are running: wait until one finishes. An interrupted backup expires after a minute',
 );
 const nearlyFull = new Failure('ERR a slave has too little free disk space for a backup');
 

@@ -24,7 +24,7 @@ import type { Delivery, GatewayLink, Waiter } from './waiters.ts';
  */
 export const PROBE_MS_MAX = 250;
 
-const notBlocking = new Failure('ERR this is no blocking command of a gateway');
+const notBlocking = new Failure('ERR PIAZZA BLOCK needs a blocking command');
 
 export interface Notified extends Answering {
   /** Sends the gateway an out-of-band notice, ahead of any pending replies. */

@@ -17,9 +17,7 @@ export const isGreeting = ([name, word]: readonly Buffer[] = []): boolean =>
   piazzaSubcommandOf(word)?.isGreeting === true;
 
 export const badNumber = new Failure('ERR a write has a number from 0 to 2^48 - 1');
-export const badGreeting = new Failure(
-  'ERR a gateway says its id, 16 hex digits, and the number of its start',
-);
+export const badGreeting = new Failure('ERR a gateway must send its id (16 hex digits) and its start number');
 
 /** Parses a write's sequence number, or a gateway's start number. */
 export function numberIn(bytes: Buffer | undefined): number | undefined {

@@ -220,7 +220,7 @@ describe('a reader of dumps, about collections,', () => {
       'is damaged: the hash that ends at byte 21 has the same item twice',
       'is damaged: the hash that ends at byte 23 has a field without a value',
       'is damaged: the zset that ends at byte 28 has a member without a score',
-      'is damaged: the zset that ends at byte 28 has a score that is no number',
+      'is damaged: the zset that ends at byte 28 has a score that is not a number',
       'is damaged: the items that end at byte 21 are not packed as Redis does it',
       'is damaged: what is written at byte 14 makes no sense',
     ]);

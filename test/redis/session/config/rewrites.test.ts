@@ -40,7 +40,7 @@ describe('the rewrites of a machine', () => {
 
   it("are refused until the cluster's record is heard", () => {
     rewrites.rewrite(answer);
-    expect(news()).to.deep.equal(["this machine has not heard the cluster's users and maxmemory yet"]);
+    expect(news()).to.deep.equal(["this machine has not received the cluster's users and maxmemory yet"]);
   });
 
   it('run one at a time, and those who ask meanwhile share the next one', () => {

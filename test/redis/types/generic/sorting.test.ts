@@ -132,7 +132,7 @@ describe('SORT', () => {
   it('refuses patterns that lead to another partition, and has stored nothing then', () => {
     const model = Object.assign(new Model(), { holds: (name: Key) => !name.startsWith('far') });
     const elsewhere =
-      'ERR BY or GET of SORT found a key in another partition than the sorted one: with the same {tag} in all keys, they are together';
+      "ERR a BY or GET key of SORT is not in the sorted key's partition: use the same {tag} in all keys";
     expectTalk(
       `
       RPUSH l 2 1                    → 2
@@ -187,6 +187,8 @@ describe('SORT', () => {
       ['BY', 'w*', 'ALPHA'],
       ['GET', 'w*', 'LIMIT', '0', '300', 'STORE', 'to'],
     ])
-      expect(answerTo('SORT', 'l', 'ALPHA', ...words)).to.match(/^LIMIT one command gathers at most 512 MiB/);
+      expect(answerTo('SORT', 'l', 'ALPHA', ...words)).to.match(
+        /^LIMIT a command's result is limited to 512 MiB/,
+      );
   });
 });

@@ -195,7 +195,7 @@ describe('a line of export with a stream', () => {
           ['1', 'f', 'v'],
         ],
       },
-      'ids that do not rise',
+      'ids that are not in ascending order',
     ],
     [{ entries: [['1', 'f']] }, 'a field without a value'],
     [{ entries: [['2', 'f', 'v']], lastId: '1' }, 'an entry above its last id'],

@@ -79,7 +79,7 @@ describe('a pause for an exact backup', () => {
     expect(answered()).to.equal('');
     tick(1);
     expect(answered()).to.equal('+OK');
-    expect(say(`TAKE 0 ${name}`)).to.equal('+NO a let its writes go on before all others had paused');
+    expect(say(`TAKE 0 ${name}`)).to.equal('+NO a resumed writes before all other slaves had paused');
   });
 
   it('takes nothing after its time, even if no tick has come', () => {

@@ -243,14 +243,14 @@ describe('a snapshot of partitions', () => {
     const again = begin();
     expect(read(first)).to.equal('+GONE');
     for (const backup of OTHERS) begin(backup);
-    expect(begin('0123456789abcd00')).to.match(/^-ERR other backups are being made/);
+    expect(begin('0123456789abcd00')).to.match(/^-ERR too many backups are running/);
     expect(say(`PIAZZA SNAPSHOT CLOSE 0 ${again}`)).to.equal('+OK');
     expect(begin('0123456789abcd00')).to.match(/^a\.1-/);
   });
 
   it('gives way to another backup when its partitions have been handed over', () => {
     for (const backup of [BACKUP, ...OTHERS]) read(begin(backup));
-    expect(begin('0123456789abcd00')).to.match(/^-ERR other backups are being made/);
+    expect(begin('0123456789abcd00')).to.match(/^-ERR too many backups are running/);
     scene.bench.fence(9);
     scene.bench.announce(configuration(9, 'b'));
     scene.bench.persist();

@@ -233,7 +233,7 @@ describe('commands at a slave', () => {
       '-ERR use PIAZZA ONCE writer number until command: the writer has 16 hex digits, the others are whole numbers',
       "-ERR wrong number of arguments for 'piazza|once' command",
       '-NOTONCE only writes to keys in one partition can be made idempotent; nothing was done',
-      '-NOTONCE NOW is the time of its partition, and its time is over; nothing was done',
+      "-NOTONCE NOW is the partition's time, and the write's deadline has passed; nothing was done",
     ]);
   });
 
@@ -407,7 +407,7 @@ describe('commands at a slave', () => {
 
     it('are refused where keys are spread', () => {
       const heard = say(client, `EVAL return(redis.pcall('keys','*')) 1 ${K1}`, 'MULTI', 'KEYS *');
-      expect(heard[0]).to.match(/^-ERR a script can look at all keys only if .* --partitions 1$/);
+      expect(heard[0]).to.match(/^-ERR a script can list or count all keys only in .* \(--partitions 1\)$/);
       expect(heard[2]).to.equal("-ERR 'keys' cannot be part of a transaction");
     });
   });

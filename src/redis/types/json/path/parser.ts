@@ -170,7 +170,7 @@ class Parser {
       if (text[this.#at] !== '\\') continue;
       const escaped = text[(this.#at += 1)];
       if (escaped !== '\\' && escaped !== quote)
-        throw this.#expected('a backslash or a quote behind a backslash');
+        throw this.#expected('a backslash or a quote after a backslash');
     }
     this.#at += 1;
     return quoted(text.slice(from, this.#at - 1).replace(/\\(.)/g, '$1'));

@@ -225,7 +225,7 @@ export class StreamBuilder {
   }
 
   addEntry(id: Id, fields: readonly Buffer[]): string | undefined {
-    if (!isBelow(this.#topId, id)) return 'ids that do not rise';
+    if (!isBelow(this.#topId, id)) return 'ids that are not in ascending order';
     if (fields.length === 0 || fields.length % 2 === 1) return 'a field without a value';
     if (this.length === 0) this.firstId = id;
     this.length += 1;
@@ -294,7 +294,7 @@ function flawOf({ consumers, pending }: WholeGroup): string | undefined {
   let before: Id | undefined;
   for (const { id, consumer, turn } of pending) {
     noteProgress();
-    if (before !== undefined && !isBelow(before, id)) return 'pending ids that do not rise';
+    if (before !== undefined && !isBelow(before, id)) return 'pending ids that are not in ascending order';
     if (turn === undefined && !names.has(consumer.toString('latin1')))
       return 'a pending id without a consumer';
     before = id;

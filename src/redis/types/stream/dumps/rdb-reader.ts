@@ -51,7 +51,7 @@ class StreamReader {
     const bytes = this.#bytes;
     for (let left = yield* readLength(bytes); left > 0; left -= 1) yield* this.#node();
     const summary = yield* this.#summary();
-    if (summary.length !== this.#builder.length) this.#check('another length than it says');
+    if (summary.length !== this.#builder.length) this.#check('a length that does not match its entries');
     this.#check(this.#builder.setHead(summary));
     for (let left = yield* readLength(bytes); left > 0; left -= 1)
       this.#check(this.#builder.addGroup(yield* this.#group(summary)));
@@ -95,8 +95,7 @@ class StreamReader {
     if (typeof node === 'number') return this.#items.giveUp();
     const add = (...entry: Parameters<StreamBuilder['addEntry']>): void =>
       this.#check(this.#builder.addEntry(...entry));
-    if (base.length !== ID_BYTES || !unpackNode(base, node, add))
-      this.#check('entries that are not packed as Redis does it');
+    if (base.length !== ID_BYTES || !unpackNode(base, node, add)) this.#check('a malformed listpack node');
   }
 
   *#summary(): Reading<Summary> {
@@ -177,7 +176,7 @@ class StreamReader {
 
   *#time(): Reading<number> {
     const time = Number((yield* this.#bytes.take(8)).readBigInt64LE());
-    if (!Number.isSafeInteger(time)) this.#check('a time that no clock shows');
+    if (!Number.isSafeInteger(time)) this.#check('a timestamp that is out of range');
     return time;
   }
 }
