@@ -1,6 +1,7 @@
 /**
- * The catalog: all that search stores (protocol, Q1). Its records are in the hidden database `INDEXES`, so they are logged, copied
- * and checked like keys. The value of each is the command that would create it, in RESP.
+ * The catalog of index definitions, aliases and settings: the only search data that is persisted (protocol, Q1). Its
+ * records are in the hidden database `INDEXES`, so they are logged, copied and checked like keys. A record's value is
+ * the command that would recreate it, in RESP. The exception is the weight, an estimate of memory use.
  *
  *     i NAME    FT.CREATE NAME …
  *     a ALIAS   FT.ALIASUPDATE ALIAS NAME
@@ -34,8 +35,9 @@ export const nameIn = (key: Key): string => nameOf(key).slice(1);
 export const NAME_BYTES_MAX = 1_000;
 
 /**
- * Every member keeps all definitions parsed, with an empty index for each field. That takes up to six times their weight, outside
- * of --index-memory. The limit allows about 10,000 indexes of eight fields.
+ * The maximum total weight of the catalog, enough for about 10,000 indexes of eight fields. Every replica keeps all
+ * definitions parsed, with an empty index for each field. This takes up to six times their weight in bytes, which does
+ * not count towards --index-memory.
  */
 const WEIGHT_MAX = 32 << 20;
 const RECORD_WEIGHT = 1_024;
@@ -49,9 +51,12 @@ const LONG_NAME = new Refusal(
   fault('LIMIT', `the name of an index or alias has at most ${NAME_BYTES_MAX} bytes`),
 );
 
-export const commandIn = (value: Buffer): readonly Buffer[] => decodeReply(value) as readonly Buffer[]; // `store` wrote it.
+export const commandIn = (value: Buffer): readonly Buffer[] => decodeReply(value) as readonly Buffer[]; // See `store`.
 
-/** The commands that recreate these records, in an order in which they can run. RediSearch takes one setting at a time. */
+/**
+ * The commands that recreate these records, in dependency order. Each setting gets its own FT.CONFIG SET, because
+ * RediSearch accepts only one per command.
+ */
 export function commandsIn(records: Iterable<CatalogRecord>): (readonly Buffer[])[] {
   const all = [...records].sort(([a], [b]) => (a < b ? -1 : 1));
   const commandsOf = (isWanted: (key: Key) => boolean): (readonly Buffer[])[] =>
@@ -65,7 +70,7 @@ export function commandsIn(records: Iterable<CatalogRecord>): (readonly Buffer[]
   return [...settings, ...commandsOf(isDefinitionKey), ...commandsOf(isAliasKey)];
 }
 
-/** All records, with the changes that are not committed yet. */
+/** All catalog records, including uncommitted changes. */
 export function catalogOf({
   committed,
   changed,
@@ -107,7 +112,7 @@ function addWeight(writeSet: WriteSet, more: number): void {
 /** A flush that includes database 0 drops indexes and aliases (Q2). `database` is undefined for FLUSHALL. */
 export const outlastsFlush = (key: Key, database = 0): boolean => database !== 0 || key === SETTINGS_KEY;
 
-/** The catalog's part of a flush that deletes records one by one. */
+/** Deletes the catalog records that a flush drops. Used when a flush deletes records one by one. */
 export function flushCatalog(writeSet: WriteSet, isOfAll: boolean): void {
   for (const [key] of catalogOf(writeSet.allKeys()))
     if (!outlastsFlush(key, isOfAll ? 0 : writeSet.database)) writeSet.delete(key);

@@ -1,4 +1,4 @@
-/** A document as search reads it: a hash, or a JSON document. It is valid until the work that has opened it yields. */
+/** A read-only view of a hash or JSON document. The view is valid only until the generator that opened it yields. */
 import type { Node } from '../types/json/document/node.ts';
 import type { Packed } from '../keyspace/packed.ts';
 
@@ -7,15 +7,18 @@ export interface HashDocument {
   /** The stored record, if it holds all fields of the hash and nothing else. */
   readonly record?: Packed;
   get(field: string): Buffer | undefined;
-  /** Fields and values in turn, in the order of HGETALL. */
+  /** Alternating field names and values, in the order of HGETALL. */
   all(): readonly Buffer[];
 }
 
 export interface JsonDocument {
   readonly kind: 'JSON';
-  /** The compact text. */
+  /** The document as compact JSON text. */
   text(): Buffer;
-  /** A malformed path finds nothing. @throws Refusal if the document's paths find too much, or take too long. */
+  /**
+   * The nodes that a JSON path matches. A malformed path matches nothing.
+   * @throws Refusal if the paths evaluated on this document match too much data or take too long.
+   */
   select(path: string): readonly Node[];
 }
 

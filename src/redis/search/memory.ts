@@ -1,13 +1,13 @@
 /**
- * The bound on the memory of search (protocol, Q8). Each index, query and cursor has an account, and takes bytes from it before it
- * allocates them. Accounts share a pool, and give everything back when they are closed.
+ * Memory accounting for search (protocol, Q8). Each index, query and cursor has an account, which it charges before
+ * allocating memory. Accounts draw on a shared, limited pool, and return all their bytes when they are closed.
  */
 import type { Refusal } from '../keyspace/refusal.ts';
 
 export interface MemoryPool {
   bytes: number;
   readonly bytesMax: number;
-  /** Is thrown when the pool is exhausted. */
+  /** The error to throw when the pool is exhausted. */
   readonly refusal: Refusal;
 }
 
@@ -24,7 +24,11 @@ export class MemoryAccount {
     return this.#bytes;
   }
 
-  /** @throws Refusal if the pool has no room. The account's owner is dropped then, so it may be left half changed. */
+  /**
+   * Charges bytes to the account.
+   * @throws Refusal if the pool is exhausted. The index or query is then discarded, so the caller need not undo partial
+   * changes.
+   */
   take(bytes: number): void {
     const pool = this.#pool;
     if (pool.bytes + bytes > pool.bytesMax) throw pool.refusal;
@@ -37,7 +41,7 @@ export class MemoryAccount {
     this.#bytes -= bytes;
   }
 
-  /** The account stays open until `close` is called once more. */
+  /** Adds a reference, so that it takes one more `close` call to close the account. */
   retain(): void {
     this.#holders += 1;
   }

@@ -1,6 +1,6 @@
 /**
- * Parses the JSON paths that definitions and queries name. A parsed path takes a hundred times the memory of its text, so they
- * keep only the texts, and this bounded cache is the only place that keeps parsed paths.
+ * Parses the JSON paths in index definitions and queries. A parsed path takes a hundred times the memory of its text,
+ * so callers store only the text, and parsed paths live only in this bounded cache.
  */
 import { Failure } from '../../common/reply.ts';
 import { parsePath } from '../types/json/path/parser.ts';

@@ -1,6 +1,6 @@
 /**
- * The commands of search, as RediSearch 2.10 has them. Their functions are in `commands`, and are reached through the write set,
- * so that only a slave loads them.
+ * The command table entries for the FT.* commands of RediSearch 2.10. The handlers in `commands/` are called through
+ * `WriteSet.search` rather than imported, so that only slaves load the search code.
  */
 import { read, type Row, write } from '../commands/row.ts';
 import type { Read } from '../keyspace/data.ts';

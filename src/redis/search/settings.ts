@@ -7,7 +7,7 @@ export interface SearchSettings {
   readonly maxSearchResults: number;
   readonly maxAggregateResults: number;
   readonly cursorMaxIdleMs: number;
-  /** 0: a query may take any time. */
+  /** The default query timeout. 0 means that none is configured. */
   readonly timeoutMs: number;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Sends the steps (`steps.ts`) of the search commands of a dispatcher's clients. A client's later commands wait meanwhile, so none
- * overtakes the search, and the search may begin anew after a failover.
+ * Runs a client's search command as a series of short requests (steps, see `steps.ts`) to the slave that owns the data.
+ * The client's later commands are held back meanwhile, so that they cannot overtake the search, and the search can
+ * safely restart after a failover.
  */
 import { fault } from '../../common/fault.ts';
 import { type Reply, Failure } from '../../common/reply.ts';
@@ -13,7 +14,7 @@ import { decodeReply } from '../protocol/scanner.ts';
 import { type Interim, interimIn, isStepped, withStep } from './steps.ts';
 import { keptWords } from '../protocol/kept-words.ts';
 
-/** How long a command waits for its index (protocol, Q10), and how often it polls meanwhile. */
+/** How long a command waits for its index to be ready (protocol, Q10), and how often it polls meanwhile. */
 const WAIT_MS_MAX = 120_000;
 const POLL_MS = 20;
 
@@ -55,8 +56,8 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
   }
 
   /**
-   * Starts a command that runs in steps. Returns false for any other command, and for one from a gateway, which is
-   * already a step.
+   * Starts a command that runs in steps. Returns false for any other command, and for a command forwarded by a gateway,
+   * which is already a single step.
    */
   takes(client: C, spec: CommandSpec, words: readonly Buffer[]): boolean {
     if (!isStepped(spec) || client.isServer) return false;
@@ -72,7 +73,9 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
     return true;
   }
 
-  /** Stops sending steps for a disconnected client. The owner then drops the idle job. */
+  /**
+   * Stops sending steps for a disconnected client. The slave drops the paused query once it has been idle for a while.
+   */
   forget(connection: BlockingClient): void {
     this.#clients.delete(connection);
   }

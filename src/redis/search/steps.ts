@@ -1,6 +1,7 @@
 /**
- * How a client's server and the owner share a long command of search (protocol, Q11). The server sends the command again and again,
- * with a *step* as its first argument, until the owner's reply is no *interim reply*.
+ * Splits a long search command into several requests (protocol, Q11). The server that the client is connected to sends
+ * the command to the partition's owner, with a *step* marker as the first argument. It resends the command for as long
+ * as the owner answers with an *interim reply* (`+STEP …`).
  *
  *     FT.SEARCH "\0step TOKEN " …       ─► +STEP work 7    the query is paused as job 7
  *     FT.SEARCH "\0step TOKEN 7" …      ─► +STEP wait      a new owner lacks that job, and still builds the index

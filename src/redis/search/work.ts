@@ -1,6 +1,7 @@
 /**
- * Work that can be paused. A query is a generator that yields after about a tenth of a millisecond, and whoever runs it decides
- * there whether other clients are served first. The same code therefore runs in slices, and at once in a transaction.
+ * Work that can be paused. A query is a generator that yields about every 0.1 ms, and at each yield the caller decides
+ * whether to serve other clients first. So the same code can run in time slices or, in a transaction, without
+ * interruption.
  */
 import { noteProgress } from '../../common/progress.ts';
 
@@ -9,7 +10,7 @@ export type Work<Result = void> = Generator<undefined, Result, undefined>;
 /** The number of rows between two yields, for loops that take a few nanoseconds per row. */
 export const ROWS_PER_STEP = 4096;
 
-/** Runs the work until it ends or `isLate` says so. At least one step is taken. */
+/** Runs the work until it finishes or `isLate` returns true. Always advances the generator at least once. */
 export function advance<Result>(
   work: Work<Result>,
   isLate: () => boolean,

@@ -39,7 +39,7 @@ export function* aggregate(request: AggregateRequest, snapshot: Snapshot, random
     if (!(error instanceof EvaluationError)) throw error;
     const refusal = searchError(error.message);
     if (output.length === 0) throw refusal;
-    // RediSearch has begun its reply by now, so programs expect the results so far, with a warning.
+    // RediSearch would already have begun its reply, so clients expect the results so far, with a warning.
     output.failure = refusal.message;
   }
   return output;

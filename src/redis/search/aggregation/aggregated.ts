@@ -1,8 +1,10 @@
 /**
- * The finished results of FT.AGGREGATE, and the replies for them. A cursor keeps this, so nothing here refers to the index.
+ * Holds the finished results of FT.AGGREGATE, and builds replies from them. A cursor keeps these results after the
+ * query ends, so they must not refer to the index.
  *
- * The total of a reply is not the number of its results. RediSearch counts the documents that it reads for the reply, or the groups
- * that it makes. In RESP2 it sends that count as soon as it has the first result, and in RESP3 after the last.
+ * The `total` in a reply is not the number of results. RediSearch counts the documents that it reads for the reply, or
+ * the groups that it makes. In RESP2 it sends that count as soon as it has the first result, and in RESP3 after the
+ * last.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { Double, PerProtocol, type Reply } from '../../../common/reply.ts';
@@ -20,19 +22,19 @@ import type { Resources, Result } from './stage.ts';
 const ELEMENT_BYTES = 128;
 
 export class Aggregated {
-  /** The documents that have been read so far, or the groups of the latest GROUPBY. */
+  /** The number of documents read so far, or the number of groups of the latest GROUPBY. */
   total = 0;
   warnings: readonly string[] = [];
-  /** Why the results end early. */
+  /** The message of the error that cut the results short, if any. */
   failure: string | undefined;
   readonly #results: Result[] = [];
-  /** The total at the time of each result. */
+  /** For each result, the value of `total` when the result was added. */
   readonly #totals: number[] = [];
   /** The property names, indexed by slot; undefined for a hidden property. */
   readonly #names: readonly (Buffer | undefined)[];
   readonly #heads = new Map<HeadName, (result: Result) => Reply>();
   readonly #request: Pick<AggregateRequest, 'flags' | 'isExpanded'>;
-  /** With WITHOUTCOUNT, the total counts only within this limit. */
+  /** With WITHOUTCOUNT, the reported total is clipped to this offset and count. */
   readonly #counted: Limit = { offset: 0, count: Infinity };
   readonly #definition: Definition;
   readonly #resources: Resources;
@@ -69,7 +71,7 @@ export class Aggregated {
     this.#totals.push(this.total);
   }
 
-  /** The reply for these results, without a cursor's id. `to` may lie beyond the end. */
+  /** The reply for the results in the range [from, to), without a cursor id. `to` may lie beyond the end. */
   *page(from: number, to: number): Work<Reply> {
     const { memory, budget } = this.#resources;
     const bytesBefore = memory.bytes;

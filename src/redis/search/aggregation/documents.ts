@@ -1,4 +1,7 @@
-/** Loads document fields into results: the fields that LOAD names, and those that other steps may use without LOAD. */
+/**
+ * Loads document fields into FT.AGGREGATE results: the fields that LOAD names, and those that other pipeline steps may
+ * use without LOAD.
+ */
 import { type Field, fieldNamed } from '../definition/definition.ts';
 import type { SearchDocument } from '../document.ts';
 import type { Budget } from '../expressions/budget.ts';
@@ -16,7 +19,10 @@ export class Documents {
   readonly #isMultiValued: boolean;
   readonly #budget: Budget;
   readonly #append: (operation: Operation) => void;
-  /** The slots with a sort value, which may have lost its case. LOAD replaces these, and no others. */
+  /**
+   * The slots filled from the index's copy of a SORTABLE field, which may be lower-cased. These are the only slots that
+   * LOAD overwrites.
+   */
   readonly #sortValues = new Set<number>();
   #hasLoadedAll = false;
 
@@ -76,7 +82,10 @@ export class Documents {
     });
   }
 
-  /** `LOAD *` gives strings, by which 10 would sort before 9. A NUMERIC field sorts by its number, and keeps its text for the reply. */
+  /**
+   * Makes a NUMERIC field sort numerically, while keeping its text for the reply. `LOAD *` loads strings, so "10" would
+   * otherwise sort before "9".
+   */
   prepareSorting(slot: number): void {
     const field = fieldNamed(this.#snapshot.definition, this.properties.names[slot] ?? '');
     if (!this.#hasLoadedAll || field?.kind !== 'NUMERIC' || this.properties.applied.has(slot)) return;

@@ -1,4 +1,4 @@
-/** GROUPBY. Groups are numbered in the order of their first results, and leave in that order. */
+/** The GROUPBY step of FT.AGGREGATE. Groups are numbered, and output, in order of first appearance. */
 import { OPERATION_BYTES } from '../expressions/budget.ts';
 import { isArray, NULL, type Value, weightOf } from '../expressions/value.ts';
 import type { Work } from '../work.ts';
@@ -9,7 +9,10 @@ import { type Resources, Result, type Source } from './stage.ts';
 interface Key {
   readonly slot: number;
   readonly values: Numbering;
-  /** Numbers the combinations of this key's value with those of the keys before it. The first key needs none. */
+  /**
+   * Assigns an id to each combination of this key's value with the values of the preceding keys. Undefined for the
+   * first key.
+   */
   readonly combinations: Numbering | undefined;
   readonly valuesByGroup: Value[];
 }
@@ -45,7 +48,7 @@ export class Grouping {
     return { length: this.length, resultAt: (group) => this.#resultOf(group) };
   }
 
-  /** A result belongs to a group for each combination of the elements of its keys. */
+  /** Adds a result that has array values. The result joins one group for each combination of its keys' elements. */
   *#addWithArrays(values: Values): Work {
     const choices = this.#keys.map(({ slot }) => ({ slot, elements: elementsOf(values[slot]), at: 0 }));
     const chosen = [...values];

@@ -1,6 +1,7 @@
 /**
- * Numbers distinct values from 0, in the order in which they come. A `Map` is fastest, but pauses the thread when a large one grows
- * and is slow for long strings. So it has only the first short values, and a dictionary has the rest.
+ * Assigns ids to distinct values, from 0, in order of first appearance. A `Map` is fastest, but it is slow for long
+ * strings, and blocks the thread when it rehashes many entries. So the `Map` holds a limited number of short values,
+ * and a `Dictionary` holds the rest.
  */
 import { type Budget, OPERATION_BYTES } from '../expressions/budget.ts';
 import { isArray, singleOf, type Value, weightOf } from '../expressions/value.ts';
@@ -14,7 +15,7 @@ const MAPPED_WEIGHT_MAX = 1024;
 const ENTRY_BYTES = 64;
 const EMPTY_DICTIONARY_BYTES = 2048;
 
-/** The cost of a search in the dictionary. */
+/** The cost of a dictionary lookup, in the unit of the query's budget (bytes processed). */
 const SEARCH_BYTES = 32 * OPERATION_BYTES;
 
 /** `idOfPair` loses no precision while both ids are below this limit. */
@@ -45,7 +46,10 @@ export class Numbering {
     return this.size++;
   }
 
-  /** Cantor's pairing makes a small integer of two small ids, which a `Map` finds fastest. */
+  /**
+   * The id of a pair of ids. Cantor's pairing function turns two small ids into one small integer, the fastest kind of
+   * `Map` key.
+   */
   idOfPair(a: number, b: number): number {
     return this.idOf(a < PAIRED_MAX && b < PAIRED_MAX ? ((a + b) * (a + b + 1)) / 2 + b : [a, b]);
   }
@@ -64,7 +68,7 @@ export class Numbering {
   }
 }
 
-/** A text that only equal values share. */
+/** Serializes a value, so that two values give the same string only if they are equal. */
 function identityOf(value: Value): string {
   const single = singleOf(value);
   if (typeof single === 'string') return `${single.length}:${single}`;

@@ -1,4 +1,7 @@
-/** Builds the stages for the steps of a request, and finds the slot of each property that they name. */
+/**
+ * Builds the pipeline stages for the steps of an FT.AGGREGATE request, and resolves each property name to its slot (its
+ * index in a result's values).
+ */
 import { unreachable } from '../../../common/invariant.ts';
 import { searchError } from '../errors.ts';
 import { evaluatorOf } from '../expressions/evaluation.ts';
@@ -24,12 +27,12 @@ export class Pipeline {
   /** The stages that end in GROUPBY or SORTBY. */
   readonly stages: { readonly stage: Stage; readonly sink: Grouping | Sorter }[] = [];
   lastStage: Stage;
-  /** The properties before any GROUPBY. The first are the distances, and then the score of ADDSCORES. */
+  /** The properties before any GROUPBY. Vector distances come first, then the score of ADDSCORES. */
   readonly firstProperties: Properties;
   properties: Properties;
   needsTerms = false;
   readonly #resources: Resources;
-  /** Undefined after a GROUPBY, because groups have no documents. */
+  /** The loader of document fields. Undefined after a GROUPBY, because groups have no documents. */
   #documents: Documents | undefined;
 
   constructor(request: AggregateRequest, snapshot: Snapshot, resources: Resources) {
@@ -92,7 +95,8 @@ export class Pipeline {
     const reducers = reductions.map((reduction) => {
       const reducer = reducerOf(reduction, (name) => this.#slotOf(name, true), this.#resources);
       properties.add(reduction.name);
-      // RediSearch takes only the arrays of an earlier reducer apart, so TOLIST of `split` is a list of lists.
+      // RediSearch flattens only arrays made by an earlier reducer, not by APPLY. So TOLIST of `split` is a list of
+      // lists.
       return this.properties.applied.has(reducer.slot) ? { ...reducer, takesElements: false } : reducer;
     });
     this.#endStage(new Grouping(slots, reducers, this.#resources));
@@ -105,7 +109,7 @@ export class Pipeline {
       slot: this.#slotOf(name, true) ?? refuse(`Property \`${name}\` not loaded nor in schema`),
       sign: isDescending ? -1 : 1,
     }));
-    // A count of 0 asks for the total, so the source must be read to its end.
+    // With a count of 0 the client wants only the total, so read the whole source and drop every result.
     if (count === 0) return this.#append(() => false);
     for (const { slot } of orders ?? []) this.#documents?.prepareSorting(slot);
     if (orders !== undefined) this.#endStage(new Sorter(orders, offset + count, this.#resources));

@@ -1,4 +1,7 @@
-/** The properties that results have, up to the next GROUPBY. Each has a slot in `Result.values`, and replies show them in that order. */
+/**
+ * The properties (columns) of FT.AGGREGATE results, up to the next GROUPBY. Each property has a slot, which is its
+ * index in `Result.values`. Replies list properties in slot order.
+ */
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { searchError } from '../errors.ts';
 

@@ -21,13 +21,16 @@ export interface SortKey {
   isDescending: boolean;
 }
 
-/** As in RediSearch, SORTBY and LIMIT between two GROUPBYs are a single step, which stands where the first of them does. */
+/**
+ * A SORTBY/LIMIT step. As in RediSearch, a SORTBY and a LIMIT with no GROUPBY between them merge into one step, at the
+ * position of whichever comes first.
+ */
 export interface Arrangement {
   readonly kind: 'arrange';
   keys?: readonly SortKey[];
   offset: number;
   count: number;
-  /** Without LIMIT, the count is that of MAX or the default. */
+  /** Whether LIMIT was given. If not, `count` comes from SORTBY's MAX or is the default. */
   hasLimit: boolean;
 }
 
@@ -61,7 +64,10 @@ export const SORTED_COUNT_PRESET = 10;
 const CURSOR_COUNT_PRESET = 1000;
 const SORT_KEYS_MAX = 8;
 
-/** Limited because a query cannot pause while it builds its pipeline, or while a result passes through the pipeline. */
+/**
+ * The maximum number of arguments of all steps together. A query cannot pause while it builds its pipeline, or while
+ * one result passes through the pipeline.
+ */
 const STEP_ARGUMENTS_MAX = 16_384;
 
 export function parseAggregate(
@@ -76,7 +82,7 @@ export function parseAggregate(
   if (['RETURN', 'HIGHLIGHT', 'SUMMARIZE'].includes(args.keyword))
     throw searchError(`${args.keyword} is not supported on FT.AGGREGATE`);
   if (options.flags.has('WITHPAYLOADS')) throw unsupported('WITHPAYLOADS of FT.AGGREGATE');
-  // DIALECT 4 implies WITHOUTCOUNT only if it stands before the steps.
+  // DIALECT 4 implies WITHOUTCOUNT only if it comes before the pipeline steps.
   options.isCounted ??= (options.dialect ?? settings.defaultDialect) < 4;
   readSteps(args, plan, options, settings);
   return Object.assign(plan, queryRequestOf(options, definition, settings));
@@ -111,7 +117,9 @@ function openArrangement({ steps }: Plan): Arrangement {
   return added;
 }
 
-/** Reads one of the options that may stand anywhere, and says whether there was one. */
+/**
+ * Reads LIMIT, SORTBY or WITHCURSOR, which may appear anywhere. Returns false if the next argument is none of these.
+ */
 function readPlanOption(args: Arguments, plan: Plan, settings: SearchSettings): boolean {
   if (args.accept('LIMIT')) {
     const limit = readLimit(args, settings.maxAggregateResults, settings);

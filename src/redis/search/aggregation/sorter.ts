@@ -1,4 +1,7 @@
-/** SORTBY. The sorter holds at most about twice as many results as are wanted, and then drops the worse half. */
+/**
+ * The SORTBY step of FT.AGGREGATE. Whenever the sorter has buffered about twice the requested number of results, it
+ * sorts them and drops the worse half.
+ */
 import { noteProgress } from '../../../common/progress.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { compareValues } from '../expressions/value.ts';
@@ -6,7 +9,7 @@ import { sortedPlaces } from '../results/sorting.ts';
 import type { Work } from '../work.ts';
 import type { Resources, Result, Source } from './stage.ts';
 
-/** Dropping fewer results at a time is not worth a sort. */
+/** The minimum number of surplus results that makes an intermediate sort worthwhile. */
 const SURPLUS_MIN = 64;
 
 export interface Order {
@@ -64,7 +67,10 @@ export class Sorter {
     this.#bound = kept.at(-1);
   }
 
-  /** A result without a value comes last in both directions. Ties go by the rows, in the direction of the last key. */
+  /**
+   * A result without a value comes last in both directions. Ties are broken by row number, in the direction of the last
+   * sort key.
+   */
   #compare(a: Result, b: Result): number {
     noteProgress();
     let lastSign = 0;

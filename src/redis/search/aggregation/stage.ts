@@ -1,6 +1,6 @@
 /**
- * A pipeline is a series of stages. In a stage, each result passes all operations before the next one is made, and only the sink at
- * the end keeps anything. Once a sink has had all results, it is the source of the next stage.
+ * A stage of the FT.AGGREGATE pipeline. Results stream one at a time from a source, through all operations, into a
+ * sink, and only the sink buffers them. Once a sink has received all results, it becomes the source of the next stage.
  */
 import type { Prng } from '../../../common/util/prng.ts';
 import type { SearchDocument } from '../document.ts';
@@ -19,15 +19,15 @@ const RESULT_BYTES = 160;
 
 /** A document or a group on its way through the pipeline. */
 export class Result {
-  /** The row of a document. A group has -1. */
+  /** The document's row number in the index, or -1 for a group. */
   readonly row: number;
   /** The values of the properties, by their slots. */
   readonly values: (Value | undefined)[];
   score = 0;
-  /** What `LOAD *` has found under names that no step mentions. */
+  /** The fields loaded by `LOAD *` that no pipeline step refers to, as name and value. */
   others: readonly (readonly [string, Value])[] | undefined;
   terms: readonly string[] | undefined;
-  /** The operations of one stage share the open document. */
+  /** The loaded document, cached for the operations of one stage. */
   document: SearchDocument | undefined;
 
   constructor(row: number, slots: number) {
@@ -47,12 +47,12 @@ export interface Source {
   readonly length: number;
   /** Called once for each position, in ascending order. */
   resultAt(place: number): Result;
-  /** Adds data to a result that is too slow to compute in `resultAt`, which cannot pause. */
+  /** Adds the data that is too slow to compute in `resultAt`, which cannot pause. */
   readonly complete?: ((result: Result) => Work) | undefined;
 }
 
 export interface Sink {
-  /** The work that is returned must end before the next result is added. */
+  /** If this returns a generator, the caller must run it to completion before adding the next result. */
   add(result: Result): Work | undefined;
 }
 
@@ -66,7 +66,7 @@ export class Stage {
     this.#budget = budget;
   }
 
-  /** Adds an operation that lets only these results pass. The source is not read beyond them. */
+  /** Adds an operation that skips `offset` results, passes the next `count`, and then stops reading the source. */
   limit(offset: number, count: number): void {
     let seen = 0;
     this.operations.push(() => {
@@ -84,7 +84,7 @@ export class Stage {
     }
   }
 
-  /** Passes results until it is time to yield, or one needs work of its own. */
+  /** Processes results until it is time to yield, or until a result needs pausable work, which is then returned. */
   #advance(source: Source, sink: Sink): Work | undefined {
     while (this.#place < source.length && !this.#isFull) {
       const result = source.resultAt(this.#place);

@@ -1,11 +1,11 @@
-/** What a command of search works with. */
+/** The context that is passed to the handler of each FT.* command. */
 import type { Reply } from '../../../common/reply.ts';
 import type { ReadView, WriteSet } from '../../keyspace/write-set.ts';
 import type { Indexes } from '../index/indexes.ts';
 import type { Step } from '../steps.ts';
 import type { SearchState } from './search-state.ts';
 
-/** What the slave provides, for the data on which a command is evaluated. */
+/** The slave's services for search, bound to the data on which a command is evaluated. */
 export interface SearchHost {
   readonly state: SearchState;
   /** The indexes of the committed data; undefined if the write set sees an uncommitted flush or swap. */
@@ -23,13 +23,16 @@ export interface Call {
   readonly args: readonly Buffer[];
   readonly writeSet: WriteSet;
   readonly host: SearchHost;
-  /** Undefined if the command must run at once, as in a transaction or script. */
+  /**
+   * Set if the command may run in steps (several requests). Undefined if it must finish in one call, as in a
+   * transaction or script.
+   */
   readonly step: Step | undefined;
 }
 
 export type SearchCommand = (call: Call) => Reply;
 
-/** Longer than any name or keyword, and short enough for the key of a record. */
+/** The length at which `wordAt` truncates: longer than any name or keyword, and short enough for a record's key. */
 const WORD_BYTES_MAX = 1_010;
 
 export const wordAt = ({ args }: Call, index: number): string =>

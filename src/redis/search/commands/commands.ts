@@ -1,4 +1,4 @@
-/** Passes each command of search (`../rows.ts`) to its function, or continues its job. */
+/** Dispatches each FT.* command (listed in `../rows.ts`) to its handler, or resumes the command's paused job. */
 import { invariant } from '../../../common/invariant.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { argument } from '../../keyspace/data.ts';
@@ -49,7 +49,8 @@ export function runSearchCommand(words: readonly Buffer[], writeSet: WriteSet, h
   const call = { name, args: words, writeSet, host, step };
   const job = step && host.state.jobs.take(step.progress, writeSet.user?.name);
   if (job !== undefined) return runJob(call, job, step?.progress);
-  // A cursor has its rows already. All else reads records that the command does not name (protocol, L8).
+  // Every command but FT.CURSOR, whose rows are already in memory, reads keys that its arguments do not name (protocol,
+  // L8).
   if (command !== ftCursor) writeSet.stray();
   // Copy the arguments, because a job outlives the request's buffer.
   if (step !== undefined) call.args = keptWords(words.toSpliced(1, 1));

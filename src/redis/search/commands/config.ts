@@ -1,4 +1,7 @@
-/** FT.CONFIG. The settings are a record of the catalog, so they are the same at every machine, also after a failover. */
+/**
+ * FT.CONFIG. The settings are stored in a replicated record, so they are the same on every server and survive a
+ * failover.
+ */
 import { OK, Pairs, type Reply, Simple } from '../../../common/reply.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { argument } from '../../keyspace/data.ts';
@@ -9,7 +12,6 @@ import { SEARCH_SETTINGS_PRESET, type SearchSettings } from '../settings.ts';
 import { type Call, type SearchCommand, wordAt } from './call.ts';
 import { CURSORS_MAX } from './cursors.ts';
 
-/** Stands for no limit. */
 const UNLIMITED = -1;
 
 const OPTIONS = new Map<string, { readonly setting: keyof SearchSettings; readonly min: number }>([
@@ -23,7 +25,7 @@ const OPTIONS = new Map<string, { readonly setting: keyof SearchSettings; readon
   ['DEFAULT_DIALECT', { setting: 'defaultDialect', min: 1 }],
 ]);
 
-/** Options of RediSearch that have only one value here. */
+/** RediSearch options for which Piazza supports only one value. */
 const FIXED = new Map([
   ['ON_TIMEOUT', 'fail'],
   ['MINSTEMLEN', '4'],

@@ -1,6 +1,7 @@
 /**
- * The cursors of FT.AGGREGATE (protocol, Q15). A cursor has all its rows from the start, and lives in the owner's memory. So it
- * gives the rows of one moment, or the error that it is gone.
+ * The cursors of FT.AGGREGATE (protocol, Q15). All of a cursor's rows are computed when it is opened, and kept in the
+ * memory of the partition's owner. So a read either returns rows of that one snapshot, or fails with `Cursor not
+ * found`.
  */
 import { fault } from '../../../common/fault.ts';
 import type { Reply } from '../../../common/reply.ts';
@@ -17,7 +18,7 @@ export const CURSORS_MAX = 128;
 /** The number of recent reads whose page offsets a cursor remembers. */
 const READS_KEPT = 64;
 
-/** Ids have 46 bits, which Lua still prints as whole numbers. */
+/** A cursor id consists of two random 23-bit halves. Lua still prints a 46-bit number as an integer. */
 const ID_HALVES = 2 ** 23;
 
 const TOO_MANY = searchError(`INDEX_CURSOR_LIMIT of ${CURSORS_MAX} has been reached for an index`);
@@ -116,7 +117,7 @@ export class Cursors {
     if (this.#open.delete(id)) memory.close();
   }
 
-  /** Returns how many cursors have ended. */
+  /** Closes the cursors that have been idle too long, and returns their number. */
   forgetIdle(): number {
     const { size } = this;
     for (const cursor of this.#open.values()) if (this.#isIdle(cursor)) this.close(cursor);

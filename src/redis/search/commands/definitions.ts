@@ -1,4 +1,7 @@
-/** The commands that change or list the catalog. Those that begin with `_` are how RediSearch replicates the others. */
+/**
+ * The commands that change or list index definitions and aliases. RediSearch uses variants such as FT._CREATEIFNX to
+ * replicate the ordinary commands.
+ */
 import { Members, OK } from '../../../common/reply.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 import {
@@ -18,10 +21,10 @@ import { searchError } from '../errors.ts';
 import { type Call, type SearchCommand, wordAt } from './call.ts';
 import { checkAccess, indexNamed, indexOfAlias, mayAccess, targetOf } from './target.ts';
 
-/** Names stay in `SearchState.created` if their writes are undone, so that set is emptied at this size. */
+/** `SearchState.created` is cleared at this size, because a write that is rolled back leaks its name there. */
 const CREATED_MAX = 1_024;
 
-/** LangGraph sends FT.CREATE before each write, so this error is made once. */
+/** This error is preallocated, because LangGraph sends FT.CREATE before each write. */
 const EXISTS = searchError('Index already exists');
 
 const ALL_KEYS = { prefixes: [''] };
@@ -29,10 +32,11 @@ const ALL_KEYS = { prefixes: [''] };
 function define({ writeSet, host }: Call, definition: Definition): void {
   const { created } = host.state;
   const words = wordsOf(definition);
-  // Every replica parses the stored words when they are committed, where an error would end it.
+  // Check that the stored command parses. Every replica parses it on commit, and would crash on an error.
   parseDefinition(words);
   store(writeSet, definitionKeyOf(definition.name), words);
-  // The table's indexes are made now, so that they see the order of the writes that are committed together with this one (Q14).
+  // Create the table's `Indexes` object now, so that it records the order of the writes that are committed together
+  // with this definition (Q14).
   host.indexesFor(writeSet);
   if (created.size >= CREATED_MAX) created.clear();
   created.add(definition.name);
@@ -45,7 +49,7 @@ export const ftCreate: SearchCommand = (call) => {
   if (exists(call)) throw EXISTS;
   const definition = parseDefinition(call.args);
   checkAccess(call, definition, 'write');
-  // The new index hides an alias of the same name from that alias's users.
+  // The new index would shadow an alias of the same name, so require write access to that alias's index.
   targetOf(call, wordAt(call, 1), 'write');
   define(call, definition);
   return OK;
@@ -71,7 +75,7 @@ export const ftAliasUpdate: SearchCommand = (call) => {
   const alias = wordAt(call, 1);
   const target = indexNamed(call, wordAt(call, 2));
   if (target === undefined) throw searchError('Unknown index name (or name is an alias itself)');
-  // An index of the alias's name hides the alias only until that index is dropped.
+  // Also check access to an index with the same name as the alias: once it is dropped, its users reach the alias.
   for (const { definition } of [
     target,
     indexOfAlias(call, alias) ?? target,

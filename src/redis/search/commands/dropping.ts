@@ -1,6 +1,6 @@
 /**
- * FT.DROPINDEX and FT.DROP. Documents are deleted in batches, and the definition with the last batch (protocol, Q2). So a drop that
- * is cut short leaves an index by which it can be repeated.
+ * FT.DROPINDEX and FT.DROP. Documents are deleted in batches, and the definition with the last batch (protocol, Q2). So
+ * if a drop is interrupted, the index still exists and the command can be retried.
  */
 import { key, keyElsewhere } from '../../../common/ids.ts';
 import { OK, type Reply } from '../../../common/reply.ts';
@@ -19,7 +19,7 @@ import { runJob } from './running.ts';
 import { aliasedIn, type Target, targetOf } from './target.ts';
 import { isVisible } from '../index/visible-rows.ts';
 
-/** A batch has more keys than all clients can write in the same turn, or a drop might never end. */
+/** A batch must delete more keys than all clients can write in one event-loop turn, or a drop might never end. */
 const BATCH = { keys: 2_048, bytes: 4 << 20 };
 
 const CHANGED = searchError(
@@ -35,7 +35,7 @@ export const ftDrop: SearchCommand = (call) => {
   throw searchError('Unknown Index name');
 };
 
-/** Clients send an empty word for no option. */
+/** Some clients send an empty string when there is no option. */
 function deletesDocuments(call: Call): boolean {
   const option = wordAt(call, 2).toUpperCase();
   if (option === '') return !call.name.includes('index');
@@ -53,7 +53,8 @@ function dropDefinition({ writeSet }: Call, { definition: { name } }: Target): R
 
 function dropWithDocuments(call: Call, target: Target): Reply {
   const { step, host } = call;
-  // Between two steps the name may come to mean another index, or SWAPDB may bring other data. Those documents must stay.
+  // Between two batches, the name may be reassigned to another index, or SWAPDB may swap in other data. The drop must
+  // then stop, or it would delete the wrong documents.
   const version = `${checksum(target.record)}-${call.writeSet.databaseMap.stored(0)}`;
   if (step !== undefined && step.progress !== '' && step.progress !== version) throw CHANGED;
   const moment = momentOf(call, target);
@@ -70,7 +71,7 @@ function dropWithDocuments(call: Call, target: Target): Reply {
   );
 }
 
-/** Returns whether no document is left. A command that does not come in steps has only one batch. */
+/** Returns true if no document is left. In a transaction or script (no `step`), one batch deletes all documents. */
 function* deleteBatch({ writeSet, step }: Call, snapshot: Snapshot): Work<boolean> {
   const { visible, end } = snapshot;
   let deleted = 0;

@@ -1,4 +1,4 @@
-/** Jobs: queries that are paused until their next step comes (`../steps.ts`). */
+/** Jobs: long queries that are paused between time slices, until the next request resumes them (`../steps.ts`). */
 import type { Reply } from '../../../common/reply.ts';
 import type { Work } from '../work.ts';
 
@@ -6,20 +6,20 @@ import type { Work } from '../work.ts';
 const JOBS_MAX = 32;
 
 /**
- * A job that is paused for this long is dropped. Its next step would have come at once, unless the client or gateway is
+ * A job that stays paused for this long is dropped. Jobs are normally resumed at once, so its client or gateway must be
  * gone.
  */
 const IDLE_MS_MAX = 5_000;
 
 export interface Job {
   readonly work: Work<Reply>;
-  /** When the work fails with a timeout. Pauses count too. */
+  /** The time at which the job fails with a timeout. Time spent paused counts too. */
   readonly deadline: number;
   /** Whether the work can go on after a pause. */
   isSound(): boolean;
   /** Freezes the data that the job reads. Called once, before the first pause. */
   preserve(): void;
-  /** Is called once, however the job ends. */
+  /** Called exactly once, however the job ends. */
   close(): void;
 }
 
@@ -46,14 +46,14 @@ export class Jobs {
   }
 
   /**
-   * Stores a job under `name`. Only an interim reply reveals the name, and that reply is sent only if the job's
-   * snapshot may be shown (protocol, P4). So a job whose reply was dropped is never continued.
+   * Stores a job under `name`. The caller learns the name only from the interim reply, which is sent only if the read
+   * passes the consistency checks (protocol, P4). So a job whose snapshot failed those checks is never resumed.
    */
   pause(job: Job, name: string, user: string | undefined): void {
     this.#paused.set(name, { job, user, pausedAt: this.#clock() });
   }
 
-  /** Takes out a job to continue it. */
+  /** Removes and returns a paused job, so that it can be resumed. */
   take(name: string, user: string | undefined): Job | undefined {
     const paused = this.#paused.get(name);
     if (paused === undefined || paused.user !== user) return undefined;

@@ -36,7 +36,10 @@ export function runQuery(call: Call, querying: Querying): Reply {
   return moment instanceof Moment ? runJob(call, jobOf(call.host, moment, querying)) : moment;
 }
 
-/** Returns an interim reply if the command comes in steps and cannot begin yet. */
+/**
+ * Captures the current state of the index for a query. Returns an interim reply instead if the index is not ready and
+ * the command can be retried.
+ */
 export function momentOf(call: Call, target: Target): Moment | Simple {
   const { writeSet, host, step } = call;
   const { index } = target;
@@ -55,12 +58,14 @@ export function momentOf(call: Call, target: Target): Moment | Simple {
 
 function catchUp({ host: { state }, step, writeSet }: Call, indexes: Indexes, index: SearchIndex): boolean {
   if (step === undefined) return indexes.catchUp(index, writeSet.timer());
-  // While searches wait, the slave's ticks index the backlog.
+  // If searches are already waiting, the slave indexes the backlog in the background, so spend little time here.
   const isShort = !index.contents.isFilled || index.isAwaited;
   return indexes.catchUp(index, state.sliceTimer(isShort ? BUILD_SLICE_MS : SLICE_MS));
 }
 
-/** For a transaction or script that searches an index which it has just created: every document gets a provisional row. */
+/**
+ * Builds a temporary index over all documents, for a transaction or script that searches an index it has just created.
+ */
 function fromDocuments(
   { writeSet, host }: Call,
   { definition }: Target,

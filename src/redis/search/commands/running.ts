@@ -1,6 +1,6 @@
 /**
- * Runs a command's work: for one time slice if the command runs in steps, otherwise to the end, within the script time
- * limit.
+ * Runs a search job. A command that can be resumed by a later request (a step) runs for one time slice. Any other
+ * command runs to completion, within the script time limit.
  */
 import { fault } from '../../../common/fault.ts';
 import type { Reply } from '../../../common/reply.ts';
@@ -13,8 +13,8 @@ import type { Call } from './call.ts';
 import type { Job } from './jobs.ts';
 
 /**
- * A new query gets a whole time slice, and all paused queries share one. Other clients wait about this long in each
- * turn.
+ * The length of a time slice. A new query gets a whole slice, and all resumed queries share one. Other clients are
+ * delayed by about this long in each event-loop turn.
  */
 export const SLICE_MS = 4;
 

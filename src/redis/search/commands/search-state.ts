@@ -1,4 +1,4 @@
-/** What a slave keeps of queries between two commands. None of it is replicated. */
+/** The query state that a slave keeps between commands, such as paused jobs and cursors. It is not replicated. */
 import { fault } from '../../../common/fault.ts';
 import { scaledToAmpleMemory } from '../../../common/memory-limit.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
@@ -19,8 +19,8 @@ export interface Pacing {
   /** A clock in milliseconds that keeps running during a step of the slave's state machine. */
   readonly clock: () => number;
   /**
-   * The maximum number of steps in a slice. The simulation needs this limit, since its clock stands still during a
-   * slice.
+   * The maximum number of timer checks in one time slice. The simulation needs this limit, since its clock stands still
+   * during a slice.
    */
   readonly sliceSteps: number;
 }
@@ -41,14 +41,14 @@ export class SearchState {
     this.cursors = new Cursors(clock, this.pool.bytesMax / 2);
   }
 
-  /** Starts a slice. The function says whether the slice is over. */
+  /** Starts a time slice, and returns a function that says whether the slice is over. */
   sliceTimer(ms: number): () => boolean {
     const end = this.clock() + ms;
     let steps = 0;
     return () => (steps += 1) > this.#sliceSteps || this.clock() >= end;
   }
 
-  /** To be called from time to time. */
+  /** Drops idle jobs and cursors. Must be called periodically. */
   forgetIdle(): void {
     this.jobs.forgetIdle();
     this.cursors.forgetIdle();

@@ -1,4 +1,4 @@
-/** Finds the index that a command names, and checks the user's right to it. */
+/** Finds the index that a command names, and checks the user's ACL permissions for it. */
 import { Failure } from '../../../common/reply.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
 import { hasDatabase, type KeyPattern } from '../../users/rights.ts';
@@ -14,18 +14,18 @@ import { searchError } from '../errors.ts';
 export interface Target {
   readonly definition: Definition;
   readonly record: Buffer;
-  /** Undefined if the command sees a definition, a flush or a swap that is not committed yet. */
+  /** The in-memory index. Undefined if the command sees an uncommitted definition, flush or SWAPDB. */
   readonly index: SearchIndex | undefined;
 }
 
-/** Whoever changes an index changes what its readers find, and so must be allowed to write its documents. */
+/** Changing an index changes what its readers find, so it requires permission to write the indexed keys. */
 export type Access = 'read' | 'write';
 
 const NO_PERMISSION = new Refusal(
   new Failure('NOPERM User does not have the required permissions to query the index'),
 );
 
-/** The index of this name, which must not be an alias. */
+/** Looks up an index by name, without resolving aliases. */
 export function indexNamed({ writeSet, host }: Call, name: string): Target | undefined {
   const record = writeSet.find(definitionKeyOf(name))?.value;
   if (record === undefined) return undefined;
@@ -42,7 +42,7 @@ export function indexOfAlias(call: Call, alias: string): Target | undefined {
   return record && indexNamed(call, aliasedIn(record));
 }
 
-/** @throws Refusal if the user has no right to the index. */
+/** Looks up an index by name or alias. @throws Refusal if the user lacks permission for the index. */
 export function targetOf(call: Call, name: string, access: Access): Target | undefined {
   const target = indexNamed(call, name) ?? indexOfAlias(call, name);
   if (target !== undefined) checkAccess(call, target.definition, access);

@@ -1,30 +1,33 @@
-/** The definition of an index, as FT.CREATE and FT.ALTER give it. All texts of search have one character for each byte. */
+/**
+ * The definition of an index, as set by FT.CREATE and FT.ALTER. All strings in the search code are binary (latin1): one
+ * character per byte.
+ */
 
 export interface Definition {
   readonly name: string;
   readonly keyType: 'HASH' | 'JSON';
-  /** An index of all keys has the empty prefix. */
+  /** The prefixes of the keys to index. An index over all keys has the empty string as its prefix. */
   readonly prefixes: readonly string[];
-  /** An expression, as in the FILTER of FT.AGGREGATE. */
+  /** An expression that selects the documents to index, with the syntax of FT.AGGREGATE's FILTER. */
   readonly filter: string | undefined;
-  /** In lower case. */
+  /** The default stemming language, in lower case. */
   readonly language: string;
   readonly languageField: string | undefined;
   readonly score: number;
   readonly scoreField: string | undefined;
   readonly payloadField: string | undefined;
   readonly options: ReadonlySet<IndexOption>;
-  /** In lower case. Without STOPWORDS, this is the default list. */
+  /** The words that are not indexed, in lower case. Without STOPWORDS, this is the default list. */
   readonly stopwords: ReadonlySet<string>;
   readonly fields: readonly Field[];
 }
 
-/** In the order of FT.INFO. */
+/** The index options, in the order in which FT.INFO lists them. */
 export const INDEX_OPTIONS = ['NOFREQS', 'NOFIELDS', 'NOOFFSETS', 'NOHL', 'MAXTEXTFIELDS'] as const;
 
 export type IndexOption = (typeof INDEX_OPTIONS)[number];
 
-/** In the order of FT.INFO. */
+/** The field flags, in the order in which FT.INFO lists them. */
 export const FIELD_FLAGS = [
   'CASESENSITIVE',
   'SORTABLE',
@@ -54,7 +57,7 @@ export interface TextField extends FieldOf<'TEXT'> {
 }
 
 export interface TagField extends FieldOf<'TAG'> {
-  /** Empty if a value is not split, which is the default for JSON. */
+  /** The character that separates tags. Empty if values are not split, which is the default for JSON. */
   readonly separator: string;
 }
 
@@ -67,7 +70,7 @@ export interface VectorField extends FieldOf<'VECTOR'> {
   readonly type: 'FLOAT32' | 'FLOAT64' | 'FLOAT16' | 'BFLOAT16';
   readonly dimensions: number;
   readonly metric: 'L2' | 'IP' | 'COSINE';
-  /** The parameters of HNSW, with their defaults for FLAT. */
+  /** This and the following members are HNSW parameters. A FLAT field has their default values. */
   readonly m: number;
   readonly efConstruction: number;
   readonly efRuntime: number;

@@ -1,6 +1,6 @@
 /**
- * Parses one field of a schema. Options are accepted only in RediSearch's order, because any other word begins the next field:
- * `title TEXT SORTABLE weight NUMERIC` has two.
+ * Parses one field of a schema. Options are accepted only in RediSearch's order, because any other word begins the next
+ * field. For example, `title TEXT SORTABLE weight NUMERIC` defines the fields `title` and `weight`.
  */
 import { searchError, unsupported } from '../errors.ts';
 import type { Arguments } from '../results/arguments.ts';

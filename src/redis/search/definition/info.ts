@@ -1,4 +1,7 @@
-/** The reply to FT.INFO. The entries are those of RediSearch 2.10 in their order, because some clients read them by position. */
+/**
+ * The reply to FT.INFO. It has the same entries in the same order as RediSearch 2.10, because some clients read them by
+ * position.
+ */
 import { Double, OK, Pairs, PerProtocol, type Reply, Simple } from '../../../common/reply.ts';
 import { type Definition, type Field, FIELD_FLAGS, INDEX_OPTIONS, STOPWORDS_PRESET } from './definition.ts';
 import { LANGUAGE_PRESET } from './languages.ts';
@@ -15,9 +18,9 @@ export interface IndexFigures {
   readonly rows: number;
   readonly terms: number;
   readonly records: number;
-  /** All memory of the index. */
+  /** The total memory used by the index. */
   readonly bytes: number;
-  /** From 0 to 1 while the index is being built. */
+  /** The progress of the index build, from 0 to 1. Undefined if no build is running. */
   readonly progress: number | undefined;
   readonly indexingMs: number;
   readonly uses: number;
@@ -25,7 +28,7 @@ export interface IndexFigures {
   readonly dialects: ReadonlySet<number>;
   readonly cursors: { readonly ofIndex: number; readonly ofIndexMax: number; readonly all: number };
   readonly failures: Failures | undefined;
-  /** By `Field.place`. */
+  /** The indexing failures of each field, keyed by `Field.place`. */
   readonly fieldFailures: ReadonlyMap<number, Failures>;
   readonly isOutOfMemory: boolean;
 }
@@ -168,7 +171,7 @@ const mapOf = (entries: Entries): Reply =>
 
 const bulkOf = (text: string): Reply => Buffer.from(text, 'latin1');
 
-/** RediSearch sends simple strings, which cannot hold every byte. */
+/** Replies with a simple string, as RediSearch does, or with a bulk string if the text is not printable ASCII. */
 export function textOf(text: string | undefined): Reply {
   if (text === undefined) return undefined;
   return /[^ -~]/.test(text) ? bulkOf(text) : new Simple(text);

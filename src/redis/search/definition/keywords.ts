@@ -8,7 +8,10 @@ export const accepted = <Keyword extends string>(
   ...keywords: readonly Keyword[]
 ): Keyword | undefined => keywords.find((keyword) => args.accept(keyword));
 
-/** @throws Refusal that names the subject if the next argument is missing, or is another word. */
+/**
+ * Consumes and returns the next argument, which must be one of the keywords.
+ * @throws Refusal that mentions `subject` if the argument is missing or is not one of the keywords.
+ */
 export function expected<Keyword extends string>(
   args: Arguments,
   subject: string,

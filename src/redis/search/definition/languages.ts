@@ -3,7 +3,7 @@ import { unsupported } from '../errors.ts';
 
 export const LANGUAGE_PRESET = 'english';
 
-/** In the order of their numbers in RediSearch's dumps. */
+/** All languages, indexed by the number that RediSearch uses for each in RDB files. */
 export const LANGUAGES: readonly string[] = [
   'english arabic basque catalan chinese danish dutch finnish french german greek hindi hungarian italian indonesian',
   'irish lithuanian nepali norwegian portuguese romanian russian spanish swedish tamil turkish armenian serbian yiddish',
@@ -17,7 +17,7 @@ export function languageNamed(text: string): string | undefined {
   return LANGUAGES.includes(name) && !UNSUPPORTED.includes(name) ? name : undefined;
 }
 
-/** @throws Refusal if only RediSearch has the language. */
+/** @throws Refusal if RediSearch supports the language but Piazza does not. */
 export function refuseUnsupportedLanguage(text: string): void {
   const name = text.toLowerCase();
   if (UNSUPPORTED.includes(name)) throw unsupported(`LANGUAGE ${name}`);

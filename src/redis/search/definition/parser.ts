@@ -16,13 +16,13 @@ import { LANGUAGE_PRESET, languageNamed, refuseUnsupportedLanguage } from './lan
 import { wordsOf } from './words.ts';
 import { checkPathLength, pathOf } from '../paths.ts';
 
-/** The bounds of RediSearch. */
+/** RediSearch's limits on the number of fields. */
 const FIELDS_MAX = 1024;
 const TEXT_FIELDS_MAX = 128;
-/** With more text fields, FT.INFO shows MAXTEXTFIELDS. */
+/** An index with more text fields than this shows MAXTEXTFIELDS in FT.INFO. */
 const NARROW_TEXT_FIELDS_MAX = 32;
 
-/** Limited because each written key is compared with each prefix. */
+/** The number of prefixes is limited because every written key is compared with every prefix. */
 const PREFIXES_MAX = 1024;
 /** The size limit of a definition, which is parsed without a pause and kept on the heap. */
 const BYTES_MAX = 256 << 10;
@@ -38,14 +38,14 @@ const SETTINGS = [
   'PAYLOAD_FIELD',
 ] as const;
 
-/** What stands before SCHEMA. */
+/** The arguments of FT.CREATE that precede SCHEMA. */
 interface Head {
   readonly settings: Partial<Record<(typeof SETTINGS)[number], string>>;
   readonly lists: Partial<Record<'PREFIX' | 'STOPWORDS', readonly string[]>>;
   readonly options: Set<IndexOption>;
 }
 
-/** @throws Refusal */
+/** Parses FT.CREATE. @throws Refusal if the command is invalid. */
 export function parseDefinition(command: readonly Buffer[]): Definition {
   checkSize(command);
   const args = new Arguments(command.slice(1));
@@ -62,7 +62,7 @@ export function parseDefinition(command: readonly Buffer[]): Definition {
   return whole;
 }
 
-/** @throws Refusal */
+/** Returns the definition with an FT.ALTER applied. @throws Refusal if the command is invalid. */
 export function alteredBy(definition: Definition, command: readonly Buffer[]): Definition {
   checkSize(command);
   const args = new Arguments(command.slice(2));
@@ -79,7 +79,7 @@ function parseHead(args: Arguments): Head {
     const option = accepted(args, ...INDEX_OPTIONS);
     if (option !== undefined) options.add(option);
     if (option === 'NOOFFSETS') options.add('NOHL');
-    // NOSCOREIDX and ASYNC change nothing in RediSearch either.
+    // NOSCOREIDX and ASYNC are ignored, as in RediSearch.
     if (option !== undefined || accepted(args, 'NOSCOREIDX', 'ASYNC')) continue;
     const name = accepted(args, 'PREFIX', 'STOPWORDS', ...SETTINGS);
     if (name === undefined) return { settings, lists, options };
@@ -140,7 +140,7 @@ function withFields(before: Definition, args: Arguments): Definition {
   const options = new Set(before.options);
   if (texts > NARROW_TEXT_FIELDS_MAX && !options.has('NOFIELDS')) options.add('MAXTEXTFIELDS');
   const definition = { ...before, options, fields };
-  // The stored form may be longer than the command, and must parse again.
+  // The stored form may be longer than the command, and must pass the size check when it is parsed later.
   checkSize(wordsOf(definition));
   return definition;
 }

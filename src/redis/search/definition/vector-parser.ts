@@ -4,7 +4,7 @@ import type { Arguments } from '../results/arguments.ts';
 import { HNSW_PRESET, type NumericField, type VectorField } from './definition.ts';
 import { accepted, expected } from './keywords.ts';
 
-/** Embeddings have some thousand dimensions. One vector is indexed in one step, so its length needs a bound. */
+/** Dimensions are limited because a vector is indexed without yielding. Real embeddings have a few thousand. */
 const DIMENSIONS_MAX = 32_768;
 
 type Parameters = Omit<VectorField, keyof NumericField>;
@@ -72,7 +72,7 @@ function parseParameter(args: Arguments, algorithm: Algorithm): Partial<Paramete
       return { efRuntime: args.integer(subject, 1) };
     case 'EPSILON':
       return { epsilon: parseEpsilon(args, subject) };
-    // The last two only tell RediSearch how to allocate memory.
+    // These two parameters are ignored: they are only memory allocation hints for RediSearch.
     case 'INITIAL_CAP':
     case 'BLOCK_SIZE':
       args.integer(subject, name === 'BLOCK_SIZE' ? 1 : 0);

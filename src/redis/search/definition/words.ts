@@ -1,4 +1,7 @@
-/** Writes a definition as a command. Equal definitions give equal words, and the words parse to the same definition. */
+/**
+ * Serializes an index definition as an FT.CREATE command. Equal definitions give identical commands, which parse back
+ * to the same definition.
+ */
 import {
   type Definition,
   type Field,
@@ -12,8 +15,8 @@ import {
 import { LANGUAGE_PRESET } from './languages.ts';
 
 /**
- * FT.ALTER can put a field `weight` behind a text field, where FT.CREATE would read it as an option. This keyword of our own
- * stands before such a field.
+ * A Piazza-only keyword that precedes a field whose name is also an option. For example, FT.ALTER can add a field
+ * called `weight` after a text field, where FT.CREATE would mistake the name for the WEIGHT option.
  */
 export const NEXT_FIELD = '__NEXT_FIELD__';
 
@@ -26,11 +29,11 @@ export type Word = string | number;
 export const commandOf = (words: readonly Word[]): Buffer[] =>
   words.map((word) => Buffer.from(`${word}`, 'latin1'));
 
-/** An option with its value, or nothing. */
+/** The option name and its value, or no arguments if the value is undefined. */
 export const optional = (name: string, value: Word | undefined): Word[] =>
   value === undefined ? [] : [name, value];
 
-/** An option with the number of its values before them. */
+/** An option in the form `NAME count value…`. */
 export const listed = (name: string, words: readonly Word[]): Word[] => [name, words.length, ...words];
 
 /** The flags that a field has, in the order in which FT.CREATE accepts them. */
@@ -38,7 +41,7 @@ export const flagWordsOf = (has: (flag: FieldFlag) => boolean): Word[] => FLAGS_
 
 const isKeyword = (word: Word = ''): boolean => KEYWORDS.includes(`${word}`.toUpperCase());
 
-/** Joins the words of fields. */
+/** Builds the SCHEMA clause from the arguments of each field. */
 export const schemaOf = (fields: readonly (readonly Word[])[]): Word[] => [
   'SCHEMA',
   ...fields.flatMap((words) => (isKeyword(words[0]) ? [NEXT_FIELD, ...words] : words)),
@@ -47,7 +50,10 @@ export const schemaOf = (fields: readonly (readonly Word[])[]): Word[] => [
 export const wordsOf = (definition: Definition): Buffer[] =>
   commandOf([...headOf(definition), ...schemaOf(definition.fields.map(wordsOfField))]);
 
-/** Commands that RediSearch understands too: an FT.ALTER begins wherever `wordsOf` has `NEXT_FIELD`. */
+/**
+ * Serializes a definition as commands that RediSearch also accepts: where `wordsOf` would emit `NEXT_FIELD`, a new
+ * FT.ALTER begins instead.
+ */
 export function portableCommandsOf(definition: Definition): Buffer[][] {
   const commands = [[[...headOf(definition), 'SCHEMA']]];
   for (const field of definition.fields) {
@@ -93,7 +99,7 @@ function wordsOfVector(field: VectorField): Word[] {
   const { algorithm, type, dimensions, metric, m, efConstruction, efRuntime, epsilon } = field;
   const words = ['TYPE', type, 'DIM', dimensions, 'DISTANCE_METRIC', metric];
   if (algorithm === 'HNSW') words.push('M', m, 'EF_CONSTRUCTION', efConstruction, 'EF_RUNTIME', efRuntime);
-  // valkey-search does not know EPSILON.
+  // The default EPSILON is omitted, because valkey-search does not support the parameter.
   if (epsilon !== HNSW_PRESET.epsilon) words.push('EPSILON', epsilon);
   return listed(algorithm, words);
 }

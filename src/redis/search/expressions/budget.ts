@@ -1,13 +1,13 @@
 /**
- * Counts the bytes that the work on results reads and builds. The count says when to yield, and bounds the time and the memory
- * for a single result, during which a query cannot pause.
+ * Counts the bytes that a query reads and allocates while it processes results. The count decides when the query
+ * yields. It also limits the time and memory spent on a single result, during which the query cannot pause.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { searchError } from '../errors.ts';
 import type { MemoryAccount } from '../memory.ts';
 import { type Value, weightOf } from './value.ts';
 
-/** The largest JSON document fits, and no string reaches the length at which V8 throws. */
+/** The limit per result: enough for the largest JSON document, but below V8's maximum string length. */
 const RESULT_MIB_MAX = 256;
 
 /** The bytes handled between two yields: about a tenth of a millisecond of work. */
@@ -30,7 +30,10 @@ export class Budget {
     this.#memory = memory;
   }
 
-  /** @throws Refusal if the result needs too much. */
+  /**
+   * Charges bytes to the current result.
+   * @throws Refusal if the result exceeds its limit or the query runs out of memory.
+   */
   spend(bytes: number): void {
     noteProgress();
     this.#resultBytes += bytes;
@@ -44,7 +47,7 @@ export class Budget {
     this.#takenBytes = this.#resultBytes;
   }
 
-  /** Brings the next yield nearer, for bytes whose memory is paid for elsewhere. */
+  /** Counts bytes towards the next yield only. Their memory is accounted for elsewhere. */
   spendTime(bytes: number): void {
     this.#stepBytes += bytes;
   }
@@ -54,7 +57,7 @@ export class Budget {
     this.#stepBytes += BYTES_PER_STEP;
   }
 
-  /** Counts a value that comes from a document. */
+  /** Charges for loading a value from a document, and returns the value. */
   loaded(value: Value | undefined): Value | undefined {
     this.spend(LOADING_BYTES + weightOf(value));
     return value;

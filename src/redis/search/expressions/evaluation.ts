@@ -1,4 +1,7 @@
-/** Turns an expression into a function of a result. The caller says where a result has its properties. */
+/**
+ * Compiles an APPLY or FILTER expression into a function that evaluates it for one result row. The caller's `Scope`
+ * says how to read a row's properties.
+ */
 import { unreachable } from '../../../common/invariant.ts';
 import { type Budget, OPERATION_BYTES } from './budget.ts';
 import { EvaluationError } from './evaluation-error.ts';
@@ -11,7 +14,7 @@ export interface Scope<Result> {
   readonly budget: Budget;
   /** @throws Refusal if no result can have the property. */
   readerOf(name: string): (result: Result) => Value | undefined;
-  /** Reads the terms of the query that a result's document has. */
+  /** Returns a function that lists the query terms found in a result's document. */
   termsReader(): (result: Result) => readonly string[];
 }
 
@@ -48,7 +51,10 @@ const failing = (message: string) => (): never => {
   throw new EvaluationError(message);
 };
 
-/** Operators and functions take time in proportion to their operands, so these are what the budget counts. */
+/**
+ * Compiles an operand, and charges its size to the budget on each evaluation, because operators and functions take time
+ * proportional to that size.
+ */
 function operandOf<Result>(expression: Expression, scope: Scope<Result>): Evaluator<Result> {
   const evaluate = evaluatorOf(expression, scope);
   return (result) => {

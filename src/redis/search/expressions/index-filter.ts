@@ -14,8 +14,9 @@ interface Candidate {
 }
 
 /**
- * A document for which the expression has no value, such as one without a field that is compared, does not pass.
- * @throws Refusal if the expression is malformed. The returned function throws one if a document exceeds a limit.
+ * Compiles the filter into a predicate. A document is rejected if the expression cannot be evaluated for it, for
+ * example because a compared field is missing.
+ * @throws Refusal if the expression is malformed. The predicate throws a Refusal if a document exceeds a limit.
  */
 export function filterOf(
   definition: Definition,

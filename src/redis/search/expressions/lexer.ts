@@ -1,8 +1,11 @@
-/** The tokens of an expression. As in RediSearch, punctuation without a meaning is skipped, and a minus before a digit is a sign. */
+/**
+ * Tokenizes an expression. As in RediSearch, unknown punctuation is skipped, and a minus before a digit is part of the
+ * number.
+ */
 
 export interface Token {
   readonly kind: 'number' | 'property' | 'name' | 'string' | 'sign' | 'invalid' | 'end';
-  /** A string has its quotes, and a property has no `@`. */
+  /** The token's source text, including the quotes of a string but excluding the `@` of a property. */
   readonly text: string;
   readonly offset: number;
 }
@@ -10,7 +13,7 @@ export interface Token {
 const PATTERN =
   /(-?\d+(?:\.\d+)?(?:[eE]-?\d+)?|[-+]inf)|@((?:[\w\x80-\xff]|\\[\t-\r -/:-@[-`{-~])+)|([a-zA-Z]\w*)|(["'])|([=!<>]=|&&|\|\||[-+*/%^(),!<>])|([\x80-\xff])/g;
 
-/** What each group of the pattern finds. */
+/** The token kind for each capture group of `PATTERN`. */
 const KINDS = ['number', 'property', 'name', 'string', 'sign', 'invalid'] as const;
 
 export function* tokensOf(source: string): Generator<Token, undefined> {

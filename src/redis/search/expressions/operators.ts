@@ -1,4 +1,4 @@
-/** What the binary operators compute. Truth is 1 or 0. */
+/** The binary operators of expressions. True is 1, and false is 0. */
 import { power } from '../../lua/power.ts';
 import { EvaluationError } from './evaluation-error.ts';
 import type { Operator } from './parser.ts';

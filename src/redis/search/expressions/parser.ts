@@ -6,7 +6,10 @@ import { isFunction } from './functions/table.ts';
 import { numberIn, stringIn, type Token, tokensOf } from './lexer.ts';
 import { NULL, type Value } from './value.ts';
 
-/** The operators, from those that bind least. RediSearch 2.10 gives `&&` no precedence over `||`, nor `^` over `*`. */
+/**
+ * The operators, from lowest to highest precedence. RediSearch 2.10 gives `&&` no precedence over `||`, nor `^` over
+ * `*`.
+ */
 const LEVELS = [
   ['&&', '||'],
   ['==', '!=', '<', '<=', '>', '>='],
@@ -27,13 +30,16 @@ export type Expression =
   | { readonly kind: 'not'; readonly operand: Expression }
   /** The name is in lower case. */
   | { readonly kind: 'call'; readonly name: string; readonly args: readonly Expression[] }
-  /** The operations apply from the left. They are a list, so that thousands of alternatives need no deep stack. */
+  /**
+   * Operations of equal precedence, applied left to right. A flat list avoids deep recursion for thousands of `||`
+   * operands.
+   */
   | { readonly kind: 'chain'; readonly first: Expression; readonly operations: readonly Operation[] };
 
 /** Nesting is limited because parsing and evaluation are recursive. */
 export const EXPRESSION_DEPTH_MAX = 256;
 
-/** Parsing does not pause. This bound also holds for all expressions of a command together. */
+/** The size limit of one expression, and of all expressions of a command together, since parsing cannot pause. */
 const EXPRESSION_BYTES_MAX = 512 * 1024;
 
 export function checkExpressionBytes(bytes: number): void {

@@ -1,4 +1,7 @@
-/** The value of a property of a result, and its conversions. A property that a result lacks is `undefined`, which is no value. */
+/**
+ * The values of properties in query results, and conversions between them. A missing property is `undefined`, which is
+ * distinct from `NULL`.
+ */
 import type { Reply } from '../../../common/reply.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 import { fixed, general, infinite, numberIn } from '../../lua/numbers.ts';
@@ -6,7 +9,10 @@ import { fixed, general, infinite, numberIn } from '../../lua/numbers.ts';
 /** JSON's null, the key of a group whose documents lack the property, or what a function gives for a wrong type. */
 export const NULL = Symbol('NULL');
 
-/** What a JSON path finds from dialect 3 on. Computations use the first match, and a reply has the JSON text of all. */
+/**
+ * The matches of a JSON path in dialect 3 and later. Computations use the first match, while replies contain the JSON
+ * text of all matches.
+ */
 export class MultiValue {
   readonly first: Value;
   readonly text: string;
@@ -16,14 +22,14 @@ export class MultiValue {
   }
 }
 
-/** A string has one character for each byte. */
+/** Strings are binary (latin1): one character per byte. */
 export type Value = number | string | typeof NULL | MultiValue | readonly Value[];
 
 export const isArray = (value: Value | undefined): value is readonly Value[] => Array.isArray(value);
 
 export const singleOf = (value: Value): Value => (value instanceof MultiValue ? value.first : value);
 
-/** Whole numbers of 64 bits have all their digits, and other numbers twelve. */
+/** Formats a 64-bit integer exactly, and any other number with 12 significant digits. */
 export function numberText(value: number): string {
   if (Number.isSafeInteger(value)) return String(value);
   if (Number.isInteger(value) && value >= -(2 ** 63) && value < 2 ** 63) return BigInt(value).toString();
@@ -39,7 +45,10 @@ export function numberOf(value: Value | undefined): number | undefined {
   return typeof value === 'string' ? parseNumber(value) : undefined;
 }
 
-/** `numberIn` takes quadratic time for many digits that are followed by something else. */
+/**
+ * Longer strings are not parsed as numbers, because `numberIn` takes quadratic time on a long run of digits followed by
+ * a non-digit.
+ */
 const NUMERAL_BYTES_MAX = 128;
 
 /** Reads like C's `strtod`, for which the empty string is 0. */
@@ -65,7 +74,7 @@ export function isTrue(value: Value): boolean {
 
 const order = <T extends number | string>(a: T, b: T): number => (a < b ? -1 : Number(a > b));
 
-/** The order of SORTBY. NULL is the least, and arrays go by their first elements. */
+/** The comparator of SORTBY. NULL is the smallest value, and arrays are compared by their first elements. */
 export function compareValues(a: Value, b: Value): number {
   if (typeof a === 'number' && typeof b === 'number') return order(a, b);
   if (typeof a === 'string' && typeof b === 'string') return order(a, b);
@@ -97,7 +106,7 @@ export function replyOf(value: Value): Reply {
   return bytesOfText(value instanceof MultiValue ? value.text : textOf(value));
 }
 
-/** About how many bytes it takes to keep the value. */
+/** The approximate memory used by a value, in bytes. */
 export function weightOf(value: Value | undefined | readonly (Value | undefined)[]): number {
   if (typeof value === 'string') return 32 + value.length;
   return typeof value === 'object' ? objectWeightOf(value) : 24;

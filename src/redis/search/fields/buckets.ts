@@ -1,13 +1,15 @@
 /**
- * Pairs of a number and a row, in buckets that are ordered by their numbers. Within a bucket the pairs are as they came.
+ * Stores (number, row) pairs in buckets that cover ascending ranges of numbers. Within a bucket, pairs are in insertion
+ * order.
  *
- * A bucket only grows. A full one is replaced by two new ones, so a paused query can go on with the buckets that it has.
+ * Buckets are append-only. A full bucket is replaced by two new ones and left unchanged, so a paused query can keep
+ * using the buckets that it already holds.
  */
 import type { MemoryAccount } from '../memory.ts';
 import { Column } from '../structures/column.ts';
 
 const BUCKET_LENGTH_MAX = 1024;
-/** What V8 needs for a bucket's objects. */
+/** The heap overhead of one bucket. */
 const BUCKET_BYTES = 560;
 
 export interface Bucket {
@@ -44,7 +46,7 @@ export class Buckets {
     if (bucket.rows.length === BUCKET_LENGTH_MAX) this.#split(bucket, index);
   }
 
-  /** Only the first and the last of these buckets can have numbers outside the range. */
+  /** The buckets that overlap the range. Only the first and the last can contain numbers outside it. */
   covering({ min, max, includesMin, includesMax }: Range): readonly Bucket[] {
     return this.#buckets.slice(this.#boundsBelow(min, !includesMin), this.#boundsBelow(max, includesMax) + 1);
   }

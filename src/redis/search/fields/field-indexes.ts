@@ -1,4 +1,7 @@
-/** The indexes of all fields of a definition. A document is read and checked as a whole before anything of it is added. */
+/**
+ * The per-field indexes of one search index. Each document version is identified by a row number. A document is read
+ * and validated in full before any of its fields is added.
+ */
 import { invariant, unreachable } from '../../../common/invariant.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
 import type {
@@ -28,17 +31,17 @@ import { metered } from './metered-document.ts';
 
 export interface Stemming {
   readonly work: Work;
-  /** The size of the texts that the work keeps. */
+  /** The size of the copied texts that `work` holds in memory. */
   readonly bytes: number;
 }
 
 export interface IndexingFailure {
   readonly field: Field | undefined;
-  /** Has one character for each byte. */
+  /** The error message, as a binary (latin1) string. */
   readonly message: string;
 }
 
-/** What is to be added for a row, if none of its fields fails. */
+/** The pending additions for a row, which are applied only if all its fields are valid. */
 interface Draft {
   readonly row: number;
   readonly document: SearchDocument;
@@ -51,15 +54,21 @@ interface Draft {
   score: number;
 }
 
-/** What V8 needs for the objects of one field's index. */
+/** The heap overhead of one field's index. */
 const FIELD_BYTES = 1500;
 const RECORD_WEIGHT = 12;
-/** No language has a longer name. */
+/** An upper bound on the length of a language name. */
 const LANGUAGE_BYTES_MAX = 32;
 
-/** All replicas add a document's row without a pause, which can take seconds at this size. */
+/**
+ * The size limit of a document's field values. Every replica indexes a document without yielding, which can take
+ * seconds at this size.
+ */
 const DOCUMENT_MIB_MAX = 16;
-/** Each value counts with this overhead, and each vector with a fixed size, so the limit also bounds their number. */
+/**
+ * The overhead charged per value and the fixed size charged per vector, so that the size limit also bounds the number
+ * of values and vectors.
+ */
 const VALUE_BYTES = 8;
 const VECTOR_BYTES = 64;
 
@@ -85,7 +94,7 @@ export class FieldIndexes {
   readonly #indexes: readonly (TagIndex | NumericIndex | GeoIndex | VectorIndex | undefined)[];
   readonly #sortValues: readonly (SortValues | undefined)[];
   readonly #missing: Lists;
-  /** Stays empty without SCORE_FIELD. */
+  /** The document score of each row. Empty without SCORE_FIELD. */
   readonly #scores: Column<Float32Array>;
   #records = 0;
   #valueBytes = 0;
@@ -121,7 +130,7 @@ export class FieldIndexes {
   }
 
   /**
-   * Rows ascend. The row of a document that fails may be used again.
+   * Indexes a document. Rows must be added in ascending order. If indexing fails, the row number may be reused.
    * @throws Refusal if the memory is exhausted.
    */
   add(row: number, document: SearchDocument): IndexingFailure | undefined {
@@ -138,7 +147,10 @@ export class FieldIndexes {
     return undefined;
   }
 
-  /** The work of stemming a document's words ahead of `add`. Undefined if it has less text than `bytesMin`, or too much. */
+  /**
+   * Returns pausable work that stems a document's words before `add` is called. Undefined if the document has no more
+   * text than `bytesMin`, or exceeds `DOCUMENT_MIB_MAX`.
+   */
   stemmingOf(document: SearchDocument, bytesMin: number): Stemming | undefined {
     const draft = this.#draftOf(0, document);
     for (const { field, reader } of this.#readers) {
@@ -151,7 +163,7 @@ export class FieldIndexes {
     }
     if (draft.bytes <= bytesMin) return undefined;
     this.#readLanguageAndScore(draft);
-    // The document's own bytes are not valid after a pause.
+    // Copy the values, because the document's buffers are invalid after a yield.
     const texts = draft.texts.flatMap(({ values }) => values.map((value) => Buffer.from(value)));
     return { work: this.text.vocabulary.learn(texts, draft.language), bytes: draft.bytes };
   }
@@ -186,7 +198,10 @@ export class FieldIndexes {
     return this.#indexOf(field, VectorIndex);
   }
 
-  /** The rows that lack a field with INDEXMISSING, also invisible ones. A null is not missing. */
+  /**
+   * The rows that lack this INDEXMISSING field, including rows that a query must not see. A JSON null does not count as
+   * missing.
+   */
   missing({ place }: Field): RowList {
     return this.#missing.of(place);
   }
@@ -200,7 +215,7 @@ export class FieldIndexes {
     return this.#scoreReader === undefined ? Math.fround(this.#definition.score) : this.#scores.at(row);
   }
 
-  /** Only SORTABLE and NUMERIC fields have such values. */
+  /** The value by which a row sorts. The index keeps it only for SORTABLE and NUMERIC fields. */
   sortValueOf({ place }: Field, row: number): number | string | undefined {
     return this.#sortValues[place]?.of(row);
   }
@@ -232,13 +247,13 @@ export class FieldIndexes {
       }
       return undefined;
     } catch (thrown) {
-      // A path that finds too much fails this document, and not the index.
+      // A JSON path that exceeds its limits fails only this document, not the whole index.
       if (thrown instanceof Refusal) return { field: current, message: thrown.failure.text };
       throw thrown;
     }
   }
 
-  /** A value that is no language or no number leaves the index's default. */
+  /** An unknown language or a non-numeric score falls back to the index's default. */
   #readLanguageAndScore(draft: Draft): void {
     const name = firstOf(this.#languageReader?.strings(draft.document))?.toString(
       'latin1',

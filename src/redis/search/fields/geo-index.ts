@@ -1,4 +1,7 @@
-/** The index of a GEO field. Points are kept as geohashes, so a circle is some ranges of numbers and a test of the distance. */
+/**
+ * The index of a GEO field. Points are stored as geohashes, so a radius query scans a few numeric ranges and then
+ * checks each point's distance.
+ */
 import { noteProgress } from '../../../common/progress.ts';
 import { endOf } from '../../commands/parse/double.ts';
 import { cellOf, DEPTH_MAX, isOnMap, type Point, pointOf, scoresIn } from '../../types/geo/geohash.ts';
@@ -36,7 +39,7 @@ export class GeoIndex {
   }
 }
 
-/** Returns the indexing error if a value is no point. */
+/** Parses the values as points. Returns an error message if any value is not a valid point. */
 export function pointsOf(values: readonly Buffer[]): readonly Point[] | string {
   const points: Point[] = [];
   for (const value of values) {
@@ -70,7 +73,7 @@ function selectionOf({ longitude, latitude, meters }: Circle): Selection {
 function rangesCovering({ bounds: { west, east, south, north } }: Shape): readonly Range[] {
   const isAllAround = north >= 90 || south <= -90 || east - west >= 360;
   const width = isAllAround ? 360 : Math.max(east - west, 0);
-  // At most three columns of such cells cover the circle.
+  // Choose a cell size such that the circle spans at most three columns of cells.
   const depth = Math.min(Math.floor(Math.log2(720 / width)), DEPTH_MAX);
   const first = cellOf({ longitude: isAllAround ? -180 : west, latitude: south }, depth);
   const last = cellOf({ longitude: isAllAround ? 180 : east, latitude: north }, depth);

@@ -1,6 +1,6 @@
 /**
- * The index of a NUMERIC field, and of the geohashes of a GEO field. The numbers are kept twice: by value, for finding the rows
- * of a range, and by row, for testing the few rows that the rest of a query has left.
+ * The index of a NUMERIC field, and of the geohashes of a GEO field. The numbers are stored twice: by value, to find
+ * the rows in a range, and by row, to test the few candidates that the query's other conditions have left.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import type { RowList } from '../index/visible-rows.ts';
@@ -12,7 +12,7 @@ import { type Bucket, Buckets, isInRange, type Range } from './buckets.ts';
 
 export interface Selection {
   readonly ranges: readonly Range[];
-  /** A further test for the numbers in the ranges, which may take a tenth of a microsecond. */
+  /** An extra predicate on the numbers in the ranges. It should take no more than about 0.1 µs per call. */
   readonly test?: (value: number) => boolean;
 }
 
@@ -21,7 +21,7 @@ const BUCKETS_PER_STEP = 1024;
 
 export class NumericIndex {
   readonly #buckets: Buckets;
-  /** The numbers of all rows in turn, and for each row where its numbers end. */
+  /** `#numbers` holds the numbers of all rows, concatenated. `#ends` holds each row's end offset in `#numbers`. */
   readonly #numbers: Column<Float64Array>;
   readonly #ends: Column<Uint32Array>;
 

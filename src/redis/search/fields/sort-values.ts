@@ -5,7 +5,7 @@ import { Column } from '../structures/column.ts';
 import { Texts } from '../structures/texts.ts';
 import type { Values } from './values.ts';
 
-/** A longer text keeps its case, because folding makes several copies on the heap. */
+/** Texts longer than this are not case-folded, because folding makes several copies on the heap. */
 const FOLDED_BYTES_MAX = 1 << 20;
 /**
  * Limits for interning short texts. A field used for grouping has few distinct values, so a query then allocates no
@@ -15,7 +15,7 @@ const SHARED = { countMax: 1024, lengthMax: 64, bytesEach: 160 };
 
 export class SortValues {
   readonly #keepsCase: boolean;
-  /** For each row its number, or the id of its text, or NaN. */
+  /** For each row: its numeric value, the id of its text, or NaN if it has no value. */
   readonly #cells: Column<Float64Array>;
   readonly #texts: Texts;
   readonly #memory: MemoryAccount;
@@ -29,7 +29,7 @@ export class SortValues {
     this.#texts = new Texts(memory);
   }
 
-  /** As in RediSearch, the first of several texts keeps its case. */
+  /** A multi-valued field sorts by its first value, which is not case-folded, as in RediSearch. */
   add(row: number, { first, isMulti }: Values<number | Buffer>): void {
     if (first === undefined) return;
     this.#cells.padTo(row, NaN);
@@ -58,7 +58,7 @@ export class SortValues {
   }
 }
 
-/** Unicode's case folding, by which `ß` is `ss`. Bytes that are not UTF-8 stay as they are. */
+/** Applies Unicode case folding (for example, `ß` becomes `ss`). Invalid UTF-8 is returned unchanged. */
 function folded(bytes: Buffer): Buffer {
   const text = bytes.toString();
   if (text.includes('\ufffd') && !Buffer.from(text).equals(bytes)) return bytes;

@@ -11,9 +11,9 @@ import { hasVisibleRow, type Scope } from '../structures/row-lists.ts';
 import { lowerCaseOf } from '../text/case.ts';
 import type { Work } from '../work.ts';
 
-/** A longer tag is cut, because a query matches a pattern with a tag in one step. */
+/** Longer tags are truncated, because a query cannot pause while it matches a pattern against one tag. */
 const TAG_BYTES_MAX = 65_535;
-/** What V8 needs for a view of bytes or of rows. */
+/** The heap overhead of one Buffer or typed array view. */
 const VIEW_BYTES = 120;
 
 const isBlank = (byte = 0): boolean => byte === 0x20 || (byte >= 0x09 && byte <= 0x0d);
@@ -39,7 +39,7 @@ export class TagIndex {
     this.#rows = new Lists(memory);
   }
 
-  /** Without a separator, a value is one tag, with its blanks. */
+  /** If the field has no separator, each value is a single tag, and its whitespace is not trimmed. */
   add(row: number, values: readonly Buffer[]): void {
     for (const value of values) {
       noteProgress();
@@ -48,7 +48,10 @@ export class TagIndex {
     }
   }
 
-  /** The rows of each matching tag that a visible row has. The lists have invisible rows too. */
+  /**
+   * Returns a row list for each tag that matches the pattern and occurs in the snapshot. The lists may also contain
+   * rows that are not visible in the snapshot.
+   */
   *listsOf(
     { kind, text }: Pattern,
     snapshot: Scope & Pick<VisibleRows, 'settings'>,

@@ -1,4 +1,7 @@
-/** Reads the values that a document has for a field, and checks their types. A result that is a string is the indexing error. */
+/**
+ * Reads a document's values for one field, and checks their types. On failure, the functions return the error message
+ * as a string.
+ */
 import { doubleOf } from '../../commands/parse/double.ts';
 import { checkMatches } from '../../types/json/budget.ts';
 import * as json from '../../types/json/document/node.ts';
@@ -6,19 +9,19 @@ import { unquoted } from '../../types/json/text/strings.ts';
 import type { SearchDocument } from '../document.ts';
 
 export interface Values<Value> {
-  /** JSON's nulls are left out. */
+  /** All values except JSON nulls. */
   readonly all: readonly Value[];
-  /** The value by which the document is sorted. There is none if a null comes first. */
+  /** The value by which the document is sorted. Undefined if the first value is a JSON null. */
   readonly first: Value | undefined;
-  /** The values come from an array, or from several matches of a path. */
+  /** Whether the values come from an array, or from several matches of a path. */
   readonly isMulti: boolean;
 }
 
-/** Undefined if the document lacks the field. */
+/** A field's values, an error message, or undefined if the document lacks the field. */
 export type Reading<Value> = Values<Value> | string | undefined;
 
 interface JsonType<Value> {
-  /** Undefined for a node of another type. */
+  /** Converts a node to a value. Returns undefined if the node has the wrong JSON type. */
   readonly valueOf: (node: json.Node) => Value | undefined;
   readonly elementError: string;
 }
@@ -54,7 +57,7 @@ export class ValueReader {
     return bytes && single(bytes);
   }
 
-  /** A boolean is a tag too, but only if it stands alone. */
+  /** A JSON boolean is accepted as a tag, but only if it is the path's sole match and is not in an array. */
   tags(document: SearchDocument): Reading<Buffer> {
     if (document.kind === 'HASH') return this.strings(document);
     const nodes = document.select(this.#identifier);

@@ -1,14 +1,16 @@
 /**
- * The contents of an index: its keys, their rows, and the indexes of its fields.
+ * The contents of an index: its keys, its rows (one per version of a document), and the indexes of its fields.
  *
  *     a commit ─► the key is stale ─► its document is read ─► the old row dies, and a new one is appended
  *
- * Nothing is ever removed, so a paused query stays right. Dead rows and deleted keys go when the index is compacted into new contents.
+ * Nothing is ever removed, so a paused query stays correct. Dead rows and deleted keys are reclaimed only when the
+ * index is compacted into a new `Contents`.
  *
  * Invariants
- *   1. Once `isFilled`, a committed document of the index is stale, or has exactly one live row, which is of its present version.
- *   2. Stale keys get their rows in the order of their last writes, and behind all others (protocol, Q14).
- *   3. After an error of any kind but an indexing failure, the contents are `broken`, and answer nothing.
+ *   1. Once `isFilled` is set, every committed document of the index either is stale (queued for indexing) or has
+ *      exactly one live row, for its current version.
+ *   2. Stale keys get their rows in the order of their last writes, after all existing rows (protocol, Q14).
+ *   3. Any error other than one document's indexing failure sets `broken`, after which no query is answered.
  */
 import type { Key } from '../../../common/ids.ts';
 import { Deque } from '../../../common/util/deque.ts';
@@ -34,17 +36,17 @@ import { RECORD_BYTES_MAX } from '../../commands/limits.ts';
 interface Provisional {
   readonly row: number;
   /**
-   * Identifies the version: a copy of the record or, for a paged document, whose record lacks the contents, the written
-   * entry itself.
+   * Identifies the version. This is a copy of the record, or the written entry itself if the document is split into
+   * pages, because its record then lacks the contents.
    */
   readonly version: Buffer | Entry;
 }
 
-/** Weights estimate what keys and rows take, to tell which share of the memory is garbage. */
+/** Weights estimate the memory used by keys and rows. They determine what fraction of the index is garbage. */
 const KEY_WEIGHT = 32;
 const ROW_WEIGHT = 32;
 
-/** A document with more text than so many full records is stemmed in steps. */
+/** A document whose text exceeds this multiple of the maximum record size is stemmed incrementally. */
 const LONG_TEXT_RECORDS = 4;
 
 const STALE_BYTES = 16;
@@ -57,9 +59,12 @@ export class Contents {
   readonly fields: FieldIndexes;
   readonly live = new LiveRows();
   readonly expiries: Expiries;
-  /** Whether `keys` has all keys under the prefixes, of any type (Q17). With the empty prefix, every SET would pay for that. */
+  /**
+   * Whether `keys` holds every key under the prefixes, of any type, so that KEYS can use it (Q17). False for the empty
+   * prefix, where it would slow down every SET.
+   */
   readonly listsKeys: boolean;
-  /** Whether `fill` was called for every key that is older than these contents. */
+  /** Whether the initial build is complete: `fill` has been called for every key that existed beforehand. */
   isFilled = false;
   broken: { readonly error: unknown } | undefined;
   onFailure: ((name: Key, failure: IndexingFailure) => void) | undefined;
@@ -77,7 +82,10 @@ export class Contents {
    */
   readonly #earlierRows: Column<Uint32Array>;
   readonly #lastRows: Column<Uint32Array>;
-  /** By the id of a key: its live row plus 1, its part of `liveWeight`, and how often it is in `#stale`. */
+  /**
+   * Three columns indexed by key id: the key's live row + 1, its share of `liveWeight`, and the number of times it is
+   * queued in `#stale`.
+   */
   readonly #rows: Column<Uint32Array>;
   readonly #weights: Column<Uint32Array>;
   readonly #marks: Column<Uint32Array>;
@@ -119,7 +127,7 @@ export class Contents {
     return this.#stale.length + Number(this.isStemming);
   }
 
-  /** While this is true, `refreshNext` goes on with the last key, and `fill` must wait. */
+  /** While this is true, `refreshNext` continues stemming the current key, and `fill` must not be called. */
   get isStemming(): boolean {
     return this.#stemming !== undefined;
   }
@@ -135,7 +143,7 @@ export class Contents {
   }
 
   nameOf(id: number): Key {
-    return this.keys.textOf(id) as Key; // The dictionary has only keys.
+    return this.keys.textOf(id) as Key; // The dictionary contains nothing but key names.
   }
 
   liveRowOf(name: string): number | undefined {
@@ -187,14 +195,17 @@ export class Contents {
     });
   }
 
-  /** A row that is not live, for a document as one query sees it. The row becomes live if this version is committed. */
+  /**
+   * Returns a provisional (not live) row for a document as one query sees it. The row becomes live if that version is
+   * committed.
+   */
   provisionalRowOf(name: Key, entry: Entry, view: ReadView): number | undefined {
     const known = this.#provisional.get(name);
     if (isOfVersion(known, entry)) return known.row;
     return this.#change(() => {
       const row = this.#append(this.#idOf(name), name, entry, view);
       if (typeof row !== 'number') return undefined;
-      // Which fields of a hash have expired depends on the time of the query.
+      // Do not cache the row of a hash with field TTLs: which fields have expired depends on the time of the query.
       if (!isTimed(entry))
         this.#remember(name, { row, version: isLarge(entry.value) ? entry : Buffer.from(entry.value) });
       return row;
@@ -261,7 +272,7 @@ export class Contents {
     if (this.#marks.at(id) > 0) this.#oftenWritten.add(id);
     else this.#replaceRow(id, name, entryAt(name, committed), committed);
     if (this.end > end) return;
-    // No new row accounts for the words, so they count for the key, and become garbage when it is next indexed.
+    // No row was added, so charge the stemmed words to the key. They become garbage when the key is next indexed.
     this.#weights.set(id, this.#weights.at(id) + bytes);
     this.liveWeight += bytes;
     this.totalWeight += bytes;
@@ -278,7 +289,7 @@ export class Contents {
         ? undefined
         : this.fields.stemmingOf(document, bytesMin);
     } catch (error) {
-      // `#append` meets the same refusal, and reports it.
+      // `#append` will hit the same error, and report it.
       if (error instanceof Refusal) return undefined;
       throw error;
     }

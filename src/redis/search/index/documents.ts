@@ -18,21 +18,21 @@ import type { Definition } from '../definition/definition.ts';
 import type { HashDocument, JsonDocument, SearchDocument } from '../document.ts';
 import { pathOf } from '../paths.ts';
 
-/** What a key of database 0 holds, also if it has expired. */
+/** The stored entry of a key in database 0, even if the key has expired. */
 export const entryAt = (name: Key, view: ReadView): Entry | undefined =>
   view.find(view.databaseMap?.storedKey(name) ?? name);
 
 export const isOfKeyType = (entry: Entry | undefined, { keyType }: Definition): entry is Entry =>
   isOfType(entry, keyType === 'HASH' ? hashType : jsonType);
 
-/** Each document gets a write set of its own, because a write set keeps all pages that it has read. */
+/** Each document is read through its own `WriteSet`, because a `WriteSet` caches every page that it reads. */
 export function documentOf(name: Key, entry: Entry, view: ReadView): SearchDocument {
   if (!isOfType(entry, hashType)) return jsonOf(name, entry, new WriteSet(view));
   const isPlain = !isLarge(entry.value) && !isTimed(entry);
   return isPlain ? new PlainHash(packedIn(hashType, entry.value)) : hashOf(name, new WriteSet(view));
 }
 
-/** A hash that is one record without expiry times, as most are. */
+/** The common case: a hash that is stored in a single record and has no field TTLs. */
 class PlainHash implements HashDocument {
   readonly kind = 'HASH';
   readonly record: Packed;
@@ -64,10 +64,13 @@ function hashOf(name: Key, data: WriteSet): HashDocument {
   };
 }
 
-/** All paths of one document are evaluated without a pause. Their limit counts steps, so that it is the same at every replica. */
+/**
+ * The work limit for all JSON paths of one document, which are evaluated without yielding. The limit counts steps
+ * rather than time, so that every replica gets the same outcome.
+ */
 const STEPS_MAX = 1 << 22;
 
-/** Parsing one byte of a path takes as long as reading so many bytes of a document. */
+/** The cost of parsing one byte of a path, expressed in bytes of document read. */
 const PARSING_COST = 2 * BYTES_A_STEP;
 
 function jsonOf(name: Key, entry: Entry, data: WriteSet): JsonDocument {

@@ -1,4 +1,7 @@
-/** When rows expire. An index keeps a row until its key is deleted, so each query asks which rows are due (protocol, Q13). */
+/**
+ * The expiry times of an index's rows (documents). A row stays in the index until its key is deleted, so each query
+ * must find and exclude the expired rows (protocol, Q13).
+ */
 import type { Entry } from '../../keyspace/entry.ts';
 import { lifetimeOf } from '../../keyspace/field-times.ts';
 import { NEVER } from '../../keyspace/time.ts';
@@ -20,7 +23,7 @@ const NONE: DueRows = { gone: [], changed: [] };
 const sooner = (one: number, other: number): number =>
   one === NEVER || other === NEVER ? one + other : Math.min(one, other);
 
-/** When the key expires, or its last field does. */
+/** The time at which the document disappears: when its key or its last field expires, whichever is sooner. */
 export const endOf = (entry: Entry): number => sooner(entry.expiresAt, lifetimeOf(entry).last);
 
 export class Expiries {
@@ -68,7 +71,7 @@ export class Expiries {
     return { gone, changed };
   }
 
-  /** Visits the live rows of a block, and corrects the block's time. */
+  /** Visits the live rows of a block, and recomputes the block's earliest expiry time. */
   #visit(block: number, live: LiveRows, visit: (row: number) => void): void {
     let next = NEVER;
     for (let row = block * BLOCK_ROWS; row < (block + 1) * BLOCK_ROWS; row += 1) {

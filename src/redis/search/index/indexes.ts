@@ -1,10 +1,11 @@
 /**
- * All indexes of one table. They are derived from what is committed, at every member, and are never stored (protocol, Q5 to Q8).
+ * All search indexes of one table. Every replica derives them in memory from committed data, and never persists them
+ * (protocol, Q5 to Q8).
  *
  *     a commit ─► `mark`, `define` ─► `work`, a slice in each tick ─► `catchUp`, before each search
  *
- * One pass over the table builds all indexes that need it. No error here stops the slave or a write, except those of its store:
- * the same data would stop all replicas.
+ * One table scan (a pass) builds all unbuilt indexes. Only a storage error may stop the slave or fail a write. Any
+ * other error would recur on the same data, and so would stop every replica.
  */
 import { fault } from '../../../common/fault.ts';
 import { type Key, nameOf, SLOTS } from '../../../common/ids.ts';
@@ -48,14 +49,14 @@ const FAILED = new Refusal(
 );
 
 /**
- * Above this fraction of the memory limit, one index is evicted. At the limit itself, so is whichever index is
- * growing.
+ * Above this fraction of the memory limit, the index chosen by `#victim` is evicted. At the limit itself, the index
+ * that tries to grow is evicted.
  */
 const FULL_SHARE = 0.9;
 
 /**
- * An evicted index is rebuilt at once if that may free the share `ofIndex` of its memory. If that is also the share `ofLimit` of the
- * memory limit, the index is evicted before larger ones.
+ * An evicted index is rebuilt at once if the rebuild may free the fraction `ofIndex` of its memory. If the saving also
+ * reaches the fraction `ofLimit` of the memory limit, the index is evicted in preference to larger indexes.
  */
 const RECLAIMED_SHARE_MIN = { ofIndex: 0.25, ofLimit: 0.02 };
 
@@ -63,8 +64,8 @@ const isWorthRebuilding = ({ reclaimableBytes, bytes }: SearchIndex): boolean =>
   reclaimableBytes > RECLAIMED_SHARE_MIN.ofIndex * bytes;
 
 /**
- * Beyond this backlog, or when a search waits, indexing keeps pace with the writers (Q6), within the two per-turn
- * limits below.
+ * When more keys than this await indexing, or a search is waiting, indexing keeps pace with the writers (Q6). The next
+ * two constants limit that work per event-loop turn.
  */
 const BACKLOG_MAX = 10_000;
 const PACED_MARKS_MAX = 2_048;
@@ -77,7 +78,10 @@ const RELOAD_MS = { first: 30_000, most: 1_800_000 };
 
 interface Pass {
   readonly entries: Iterator<readonly [Key, Entry]>;
-  /** An index that is reset during the pass has other contents, and waits for the next pass. */
+  /**
+   * The contents that this pass fills, by index. An index that is reset meanwhile gets new contents, and waits for the
+   * next pass.
+   */
   readonly filling: Map<SearchIndex, Contents>;
   last: Key | undefined;
   /** The indexes that cover the last key. */
@@ -91,9 +95,12 @@ export class Indexes {
   readonly #tree = new PrefixTree<SearchIndex>();
   readonly #busy = new Set<SearchIndex>();
   readonly #unbuilt = new Set<SearchIndex>();
-  /** Unloaded indexes that might fit by now, because a key of theirs was written or the others have shrunk, and since when. */
+  /**
+   * Unloaded indexes that might now fit in memory, because one of their keys was written or the other indexes have
+   * shrunk. The value is the time at which the rebuild delay began.
+   */
   readonly #worthReloading = new Map<SearchIndex, number | undefined>();
-  /** All other unloaded indexes, each with the memory that the rest took when it was unloaded. */
+  /** All other unloaded indexes. The value is the total memory in use just after the index was unloaded. */
   readonly #tooLarge = new Map<SearchIndex, number>();
   #pass: Pass | undefined;
 
@@ -106,7 +113,7 @@ export class Indexes {
     return this.#busy.size > 0 || this.#unbuilt.size > 0;
   }
 
-  /** Applies a change of the catalog. Without a record the index is dropped. */
+  /** Creates or replaces an index from its stored definition. Drops the index if `record` is undefined. */
   define(name: string, record: Buffer | undefined, isNew = false): void {
     const old = this.byName.get(name);
     if (old !== undefined) this.#drop(old);
@@ -138,14 +145,14 @@ export class Indexes {
       .filter(({ definition }) => covers(definition, name));
   }
 
-  /** Works for a slice on stale keys and compactions, and for another on builds, so that neither starves the other. */
+  /** Spends one time slice on stale keys and compactions, and a second on builds, so that neither starves the other. */
   work(sliceTimer: () => () => boolean): void {
     const isLate = sliceTimer();
     const pacedUntil = this.#source.clock() + PACED_MS_MAX;
     for (const index of [...this.#busy]) {
       if (this.#source.clock() > pacedUntil) break;
       this.#workOn(index, () => !index.hasWork, isLate, pacedUntil);
-      // The next slice begins with another index.
+      // Move the index to the back of the queue, so that the next slice begins with a different index.
       this.#busy.delete(index);
       if (index.hasWork) this.#busy.add(index);
     }
@@ -154,7 +161,8 @@ export class Indexes {
   }
 
   /**
-   * Returns whether the index shows all that is committed, after working on that until `isLate`.
+   * Brings the index up to date, stopping once `isLate` returns true. Returns whether the index now reflects all
+   * committed writes.
    * @throws Refusal if the index is unloaded.
    */
   catchUp(index: SearchIndex, isLate: () => boolean): boolean {
@@ -167,14 +175,14 @@ export class Indexes {
     return index.isCurrent;
   }
 
-  /** From 0 to 1; undefined unless the index is being built. */
+  /** The progress of the index's build, from 0 to 1. Undefined if the index is not being built. */
   progressOf(index: SearchIndex): number | undefined {
     if (!this.#unbuilt.has(index)) return undefined;
     const last = this.#pass?.filling.has(index) === true ? this.#pass.last : undefined;
     return last === undefined ? 0 : slotOf(last) / SLOTS;
   }
 
-  /** Builds unloaded indexes again that might fit by now. To be called from time to time. */
+  /** Schedules a rebuild of unloaded indexes that might now fit in memory. Must be called periodically. */
   reload(nowMs: number): void {
     for (const [index, bytes] of this.#tooLarge)
       if (this.#pool.bytes < bytes) this.#noteWorthReloading(index);
@@ -233,7 +241,7 @@ export class Indexes {
     for (const index of indexes) this.#check(index);
   }
 
-  /** Takes a step if an index has not finished the last key of the pass. */
+  /** If an index is still stemming the most recently scanned key, advances that work and returns true. */
   #goesOnStemming({ covering, filling }: Pass): boolean {
     const index = covering.find((one) => filling.get(one)?.isStemming === true);
     if (index === undefined) return false;
@@ -255,7 +263,7 @@ export class Indexes {
     return FULL_SHARE * this.#pool.bytesMax - this.#pool.bytes;
   }
 
-  /** To be called after each change of an index. */
+  /** Resets a broken index, and enforces the memory limit. Must be called after each change to an index. */
   #check(index: SearchIndex): void {
     const error = index.broken?.error;
     if (error !== undefined && error !== OVER_LIMIT) {

@@ -1,4 +1,4 @@
-/** A set of rows, as a bit for each. Copies share their bits until one of them changes. */
+/** A set of index rows, stored as a copy-on-write bitmap. */
 import { isVisible } from './visible-rows.ts';
 
 export class LiveRows {
@@ -26,7 +26,10 @@ export class LiveRows {
     this.totalLength -= length;
   }
 
-  /** The copy must be dropped before this set changes, unless `preserve` is called first. */
+  /**
+   * Returns a copy that shares this bitmap. The copy becomes invalid when this set changes, unless `preserve` is called
+   * first.
+   */
   borrow(): LiveRows {
     const copy = new LiveRows();
     copy.bits = this.bits;

@@ -1,10 +1,11 @@
 /**
- * Takes the snapshot of an index that one command sees (protocol, Q9). The index shows what is committed. The command may also see
- * writes that are not committed yet, its own transaction's among them (Q12), and some documents have expired by its time (Q13).
+ * Takes the snapshot of an index that one command sees (protocol, Q9). The index reflects only committed data. The
+ * command may also see uncommitted writes, such as those of its own transaction (Q12), and must not see expired
+ * documents (Q13).
  *
- *     live rows ─► without those of changed and expired keys ─► with provisional rows for what those keys hold now
+ *     live rows ─► hide the rows of changed and expired keys ─► add provisional rows for those keys' current values
  *
- * The first two stages happen at once, in the constructor. The last can be paused, like the query behind it.
+ * The first two stages run in the constructor. The last stage can pause, as can the query that follows.
  */
 import { databaseOf, type Key, nameOf } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
@@ -25,7 +26,10 @@ import type { Snapshot } from './snapshot.ts';
 
 export class Moment {
   readonly contents: Contents;
-  /** Where documents are read. Before a pause, a frozen view of the same data takes the place of the command's write set. */
+  /**
+   * The view from which documents are read: the command's write set, until a pause replaces it with a frozen view of
+   * the same data.
+   */
   #view: ReadView;
   readonly #rows: LiveRows;
   /** The keys that need provisional rows. */
@@ -45,7 +49,7 @@ export class Moment {
     this.#expire(writeSet);
   }
 
-  /** To be called before anything else is committed, if the query goes on afterwards. */
+  /** Keeps the snapshot valid across a pause. Must be called before any further write is committed. */
   preserveIn(frozen: ReadView): void {
     this.contents.live.preserve();
     this.#view = frozen;

@@ -1,7 +1,10 @@
-/** Finds the indexes that cover a key. A key outside of all indexes costs a look at its first bytes, however many indexes there are. */
+/**
+ * A trie that finds the indexes whose prefixes match a key. For a key that no index covers, only its first bytes are
+ * examined, however many indexes there are.
+ */
 import type { Definition } from '../definition/definition.ts';
 
-/** Longer prefixes share the node of their beginning, so that they cost no node for each byte. */
+/** Prefixes are truncated to this length in the trie, so that a long prefix does not need a node for every byte. */
 const DEPTH_MAX = 64;
 
 const NONE: readonly never[] = [];
@@ -30,7 +33,7 @@ export class PrefixTree<Index extends Defined> {
       change(this.#root, path, (all) => all.filter((one) => one !== index));
   }
 
-  /** The indexes that may cover the name between these offsets; `covers` decides. */
+  /** The indexes that may cover the key `bytes[from..to)`. The caller must confirm each candidate with `covers`. */
   candidatesFor(bytes: Buffer, from: number, to: number): readonly Index[] {
     let found: readonly Index[] = NONE;
     let node: Node<Index> | undefined = this.#root;

@@ -1,8 +1,8 @@
 /**
- * One index at one member: its contents, their compaction, and its figures.
+ * One search index on one replica: its contents, compaction and statistics.
  *
- * When half of the contents are garbage, the live documents are indexed into new contents, in their order. The old contents go on
- * answering until the new ones have caught up.
+ * When half of the contents are garbage, the live documents are reindexed, in order, into new contents. The old
+ * contents keep serving queries until the new ones have caught up.
  */
 import type { Key } from '../../../common/ids.ts';
 import type { Refusal } from '../../keyspace/refusal.ts';
@@ -19,7 +19,10 @@ const COMPACTION_STEPS = 3;
 /** The maximum number of dead rows or keys that one compaction step skips. */
 const SKIPPED_MAX = 256;
 
-/** New contents take over the stale keys in one step, to keep their order (Q14). A compaction waits while there are more. */
+/**
+ * A compaction does not start while more keys than this are stale (awaiting indexing), because they must all be copied
+ * to the new contents at once to keep their order (Q14).
+ */
 const INHERITED_MARKS_MAX = 32_768;
 
 interface Compaction {
@@ -29,23 +32,23 @@ interface Compaction {
 
 export class SearchIndex {
   readonly definition: Definition;
-  /** The definition as the catalog has it. */
+  /** The definition in its stored form. */
   readonly record: Buffer;
   contents: Contents;
   /** The error that searches get while the index is unloaded. Its contents stay empty then. */
   unloaded: Refusal | undefined;
   /**
-   * Whether a client has just created or altered the index at this slave. Only then does FT.INFO show a build
-   * (protocol, Q10).
+   * Whether a client has just created or altered the index on this slave. Only then does FT.INFO report the progress of
+   * a build, instead of waiting for it (protocol, Q10).
    */
   isNew = false;
   /**
-   * `isAwaited`: a search has had to wait for the backlog. `newMarks`: the keys marked stale since the backlog was last
-   * worked on.
+   * `isAwaited`: whether a search has had to wait for the backlog. `newMarks`: the number of keys marked stale since
+   * the backlog was last worked on.
    */
   isAwaited = false;
   newMarks = 0;
-  /** How often the index was built again after it had been unloaded. */
+  /** The number of times the index has been rebuilt after being unloaded. */
   reloads = 0;
   /** The size of the contents when they were built or compacted, and so had no garbage. */
   builtBytes = 0;
@@ -73,7 +76,10 @@ export class SearchIndex {
     return isFilled ? (memory.bytes * liveWeight) / Math.max(1, totalWeight) : memory.bytes;
   }
 
-  /** The most memory that a rebuild may free. Weights are estimates, so with any garbage, all growth since the last build may be garbage. */
+  /**
+   * An upper bound on the memory that a rebuild would free. The amount of garbage is only estimated, so if there is
+   * any, all growth since the last build counts as reclaimable.
+   */
   get reclaimableBytes(): number {
     const { isFilled, liveWeight, totalWeight } = this.contents;
     const hasGarbage = isFilled && liveWeight < totalWeight;
@@ -84,7 +90,7 @@ export class SearchIndex {
     return this.contents.broken ?? this.#compaction?.next.broken;
   }
 
-  /** Whether the index shows all that is committed. */
+  /** Whether the index reflects all committed writes. */
   get isCurrent(): boolean {
     return this.contents.isFilled && this.contents.backlog === 0 && this.broken === undefined;
   }
@@ -99,10 +105,11 @@ export class SearchIndex {
     this.newMarks += 1;
   }
 
-  /** Indexes one stale key, and goes on with a compaction. */
+  /** Indexes one stale key, and advances the compaction if one is running. */
   work(committed: ReadView): void {
     this.contents.refreshNext(committed);
-    // A compaction that ended now would discard the stemming, and could do so again and again.
+    // Do not compact while a long text is being stemmed: a finished compaction would discard that work, possibly every
+    // time.
     if (this.contents.isStemming) return;
     if (this.contents.backlog === 0) this.isNew = false;
     for (let step = 0; step < COMPACTION_STEPS && this.#compaction !== undefined; step += 1)

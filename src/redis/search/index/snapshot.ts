@@ -1,4 +1,4 @@
-/** An index and its documents at one moment, which is all that a query sees. */
+/** A point-in-time view of an index and its documents. A query reads nothing else. */
 import type { FieldIndexes } from '../fields/field-indexes.ts';
 import type { VisibleRows } from './visible-rows.ts';
 

@@ -1,15 +1,16 @@
 /**
  * The rows of an index that a query sees, with their documents.
  *
- * Each version of a document is a *row*, numbered from 0 in the order of indexing. The indexes of the fields only ever grow: they
- * keep the rows of old versions, and get new rows while a query is paused. So each query knows which rows count.
+ * Each version of a document is a *row*, numbered from 0 in the order of indexing. The field indexes are append-only:
+ * they keep the rows of old versions, and gain new rows while a query is paused. So each query carries a bitmap of the
+ * rows that are visible to it.
  */
 import type { Definition } from '../definition/definition.ts';
 import type { SearchDocument } from '../document.ts';
 import type { MemoryAccount } from '../memory.ts';
 import type { SearchSettings } from '../settings.ts';
 
-/** Rows in ascending order, each once. The array may be a view of an index, so nobody changes it. */
+/** Distinct row numbers in ascending order. The array may share memory with an index, so it must not be modified. */
 export type RowList = Uint32Array;
 
 export interface VisibleRows {

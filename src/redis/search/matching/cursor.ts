@@ -1,6 +1,7 @@
 /**
- * Follows an evaluated plan through ascending rows, and tells for each which nodes match it, and with what postings. Nothing is
- * allocated for a row. All kinds of nodes share one class, which keeps the loops over them monomorphic.
+ * Walks an evaluated query plan over rows in ascending order, and reports for each row which plan nodes match it, and
+ * with which postings. Nothing is allocated per row. All kinds of nodes share one class, which keeps the loops over
+ * them monomorphic.
  */
 import { NO_ROWS, seek } from '../structures/row-lists.ts';
 import type { ByField } from '../text/occurrences.ts';
@@ -9,7 +10,7 @@ import { matchedBy, type Operator, type Plan } from './plan.ts';
 import type { Traversal } from './traversal.ts';
 import type { RowList } from '../index/visible-rows.ts';
 
-/** A union with more children keeps them in a heap, so that a row does not cost a look at each of 10,000 tags. */
+/** A union with more children than this keeps them in a heap, to avoid checking, say, 10,000 tags for every row. */
 const SCANNED_CHILDREN_MAX = 8;
 
 /** A sentinel above all rows that is still a small integer for V8. */
@@ -18,7 +19,7 @@ const NO_ROW = 2 ** 31 - 1;
 export class Cursor {
   readonly kind: Operator['kind'];
   readonly plan: Plan;
-  /** The first `hitCount` of these are the children that match the present row, in their order. */
+  /** The first `hitCount` elements are the children that match the current row, in plan order. */
   readonly hits: Cursor[];
   hitCount = 0;
   /** For a word: its posting in the current row, and the weight of an occurrence in each field. */
@@ -59,7 +60,10 @@ export class Cursor {
     this.#postings = text.postingsOf(operator.term);
   }
 
-  /** The node must match the row. Returns the node, or for an optional one its child if that matches. */
+  /**
+   * Advances to a row that this node must match. Returns this cursor, except that an optional node returns its child if
+   * the child matches.
+   */
   moveTo(row: number): Cursor {
     if (this.kind !== 'word') return this.#moveChildrenTo(row);
     const at = seek(this.#termRows, row, this.#postingAt);

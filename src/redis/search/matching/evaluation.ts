@@ -1,6 +1,7 @@
 /**
- * Finds the rows of a plan, a whole list at a time. Each child of an intersection looks only `among` the rows that the cheaper
- * ones have left, so the cost follows the most selective condition. Undefined stands for all visible rows.
+ * Evaluates a query plan to find the matching rows, operating on whole row lists. Each child of an intersection
+ * searches only `among` the rows that its cheaper siblings matched, so the most selective condition determines the
+ * cost. An undefined `among` means all visible rows.
  */
 import { unreachable } from '../../../common/invariant.ts';
 import type { Snapshot } from '../index/snapshot.ts';

@@ -1,4 +1,4 @@
-/** The rows that a query matches. Their scores and terms cost nothing until they are asked for. */
+/** Finds the rows that a query matches. Their scores and matched terms are computed lazily. */
 import { addAll } from '../../../common/util/add-to.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Query } from '../query/query.ts';
@@ -25,7 +25,10 @@ export interface MatchedTerm {
 
 export interface Matches {
   readonly rows: RowList;
-  /** For each distance name, the distance of each row, in the order of `rows`; NaN if a row has no distance. */
+  /**
+   * Vector distances, keyed by the name that the query gives them. Each array is parallel to `rows`, with NaN for a row
+   * that has no distance.
+   */
   readonly distances: ReadonlyMap<string, Float64Array>;
   readonly warnings: readonly string[];
   /** The score of each row, in the order of `rows`. */

@@ -7,7 +7,7 @@ export interface MatchOptions {
   readonly isVerbatim: boolean;
   readonly slop: number | undefined;
   readonly isInOrder: boolean;
-  /** INFIELDS */
+  /** The text fields to which INFIELDS restricts the search, if given. */
   readonly textFields: readonly TextField[] | undefined;
   readonly scorer: Scorer;
   readonly payload: Buffer | undefined;

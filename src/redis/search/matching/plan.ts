@@ -1,6 +1,7 @@
 /**
- * A *plan* is a query whose words and tags are looked up in the index. Its tree has the shape of RediSearch's iterators, because
- * scores depend on that shape. Terms that no visible row has are left out, so the shape is the same at all replicas.
+ * A *plan* is a query tree whose words and tags have been looked up in the index. It has the shape of RediSearch's
+ * iterator tree, because scores depend on that shape. Terms that occur in no visible row are omitted, so the shape is
+ * the same on all replicas.
  */
 import { NO_ROWS } from '../structures/row-lists.ts';
 import type { ByField } from '../text/occurrences.ts';
@@ -22,7 +23,7 @@ interface Tag {
   readonly key: string | undefined;
 }
 
-/** The kinds differ only in their scores. */
+/** A condition that finds its rows with a callback. `range` and `unscored` differ only in how they are scored. */
 export interface Filter {
   readonly kind: 'range' | 'unscored';
   readonly find: (among: RowList | undefined) => Work<RowList>;
@@ -30,19 +31,27 @@ export interface Filter {
 
 export interface Intersection {
   readonly kind: 'intersection';
-  /** How many other words may be between those of the children. Undefined if positions do not matter. */
+  /**
+   * The number of other words allowed between the words that the children match. Undefined if positions do not matter.
+   */
   readonly slop: number | undefined;
   readonly isInOrder: boolean;
 }
 
-/** An `expansion` is the union of a pattern's terms. Only the first of them that a row has counts for its score. */
+/**
+ * An `expansion` is the union of the terms that match a pattern. If a row contains several of these terms, only the
+ * first is scored.
+ */
 export type Operator =
   Word | Tag | Filter | Intersection | { readonly kind: 'all' | 'union' | 'expansion' | 'not' | 'optional' };
 
 export interface Plan {
   readonly operator: Operator;
   children: readonly Plan[];
-  /** About how many rows match, invisible ones included. The cheapest child of an intersection is evaluated first. */
+  /**
+   * The estimated number of matching rows, including old document versions. The cheapest child of an intersection is
+   * evaluated first.
+   */
   readonly cost: number;
   weight: number;
   /** Set by evaluation: the candidate rows that this node matches. */

@@ -19,7 +19,10 @@ const NO_DISTANCES: Distances = { rows: NO_ROWS, distances: new Float64Array(0) 
 
 export class Planner {
   readonly terms: TermPlanner;
-  /** Has all names of distances after planning, and gets their values during evaluation. */
+  /**
+   * Vector distances, keyed by the name that the query gives them. Planning adds the names, and evaluation fills in the
+   * values.
+   */
   readonly distances = new Map<string, Distances>();
   readonly #options: MatchOptions;
   readonly #snapshot: Snapshot;
@@ -65,7 +68,7 @@ export class Planner {
     }
   }
 
-  /** A single child stands for its parent, whose weight is lost then, as in RediSearch. */
+  /** A node with a single child is replaced by that child. The node's own weight is then ignored, as in RediSearch. */
   *#compound(query: Compound, scope: Scope): Planning {
     const children: Plan[] = [];
     for (const child of query.children) {
@@ -130,7 +133,7 @@ export class Planner {
     );
   }
 
-  /** Distances cost most, so all other conditions come first. */
+  /** A vector search gets infinite cost, so that all other conditions run before any distance is computed. */
   #vectors(
     { distanceName }: Nearest | VectorRange,
     measure: (among: RowList | undefined) => Work<Distances>,
@@ -156,7 +159,7 @@ const scopeOf = (query: Query, outer: Scope): Scope => ({
   isVerbatim: outer.isVerbatim || query.isVerbatim === true || query.kind === 'phrase',
 });
 
-/** The weight of an optional node takes the place of its child's. */
+/** The weight of an optional node overrides the weight of its child. */
 function replaceWeight(plan: Plan, weight: number): void {
   plan.weight = weight;
   if (plan.operator.kind === 'optional') for (const child of plan.children) replaceWeight(child, weight);

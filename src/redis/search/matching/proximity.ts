@@ -1,6 +1,7 @@
 /**
- * How near to each other the words of a row are. Each child of a node gives a *run*: the ascending positions of all words below
- * it. The runs lie one after the other in one array, which serves all rows.
+ * Measures how close together the matched words are in a document (row). Each child of a query node contributes a
+ * *run*: the sorted positions of all words in its subtree. The runs are concatenated in one array, which is reused for
+ * every row.
  */
 import { Column } from '../structures/column.ts';
 import type { Occurrences } from '../text/occurrences.ts';
@@ -15,7 +16,7 @@ export class Proximity {
   readonly #occurrences: Occurrences;
   readonly #hasOffsets: boolean;
   readonly #positions: Column<Uint32Array>;
-  /** For each run, where it is being read, and where it ends. */
+  /** The read offset and the end offset of each run in `#positions`. */
   readonly #heads: number[] = [];
   readonly #ends: number[] = [];
   #runs = 0;
@@ -28,14 +29,17 @@ export class Proximity {
     this.#positions = new Column(Uint32Array, memory);
   }
 
-  /** Whether at most `slop` other words are between those of the children. Children without words play no part. */
+  /**
+   * Whether at most `slop` other words lie between the words that the children match. Children without words are
+   * ignored.
+   */
   isWithin(node: Cursor, slop: number, isInOrder: boolean): boolean {
     this.#readRuns(node, false);
     if (this.#runs < 2) return true;
     return isInOrder ? this.#isWithinInOrder(slop) : this.#isWithinInAnyOrder(slop);
   }
 
-  /** What TFIDF and BM25 divide by: the Euclidean length of the least distances between neighbouring children. */
+  /** The divisor of TFIDF and BM25 scores: the Euclidean norm of the minimum distances between adjacent children. */
   penaltyOf(node: Cursor): number {
     if (scoredCountOf(node) < 2) return 1;
     this.#readRuns(node, true);
@@ -79,7 +83,7 @@ export class Proximity {
     this.#occurrences.copyPositions(posting, positions.values, from);
   }
 
-  /** The position at which a run is being read, or -1 at its end. */
+  /** The current word position of a run, or -1 if the run is exhausted. */
   #headOf(run: number): number {
     const at = this.#heads[run] ?? 0;
     return at === this.#ends[run] ? -1 : (this.#positions.values[at] ?? 0);
@@ -90,7 +94,7 @@ export class Proximity {
     return this.#headOf(run);
   }
 
-  /** One word of the row may serve neighbouring children, as in RediSearch. */
+  /** As in RediSearch, adjacent children may match the same occurrence of a word. */
   #isWithinInOrder(slop: number): boolean {
     for (let first = this.#headOf(0); first >= 0; first = this.#advance(0)) {
       let last = first;
@@ -123,7 +127,10 @@ export class Proximity {
     }
   }
 
-  /** The least distance between a run and the one before it. The search ends at 1, even if 0 would follow. */
+  /**
+   * The minimum distance between a run and the previous run. The search stops at distance 1, even if it might later
+   * find 0.
+   */
   #distanceBefore(run: number): number {
     const { values } = this.#positions;
     const middle = this.#heads[run] ?? 0;
@@ -141,7 +148,10 @@ export class Proximity {
   }
 }
 
-/** RediSearch scores a group without words, such as `@tag:{a|b}`, as if it were at position -1, unless it only negates or is `*`. */
+/**
+ * RediSearch scores a group without words, such as `@tag:{a|b}`, as if it were at position -1. The exception is a group
+ * of only negations, `*` or other unscored nodes.
+ */
 function hasEmptyRun({ hits, hitCount }: Cursor): boolean {
   for (let index = 0; index < hitCount; index++) {
     const kind = hits[index]?.kind;

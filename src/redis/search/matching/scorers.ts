@@ -1,4 +1,4 @@
-/** The scoring functions, by their names in SCORER. */
+/** The names of the scoring functions that the SCORER option accepts. */
 
 const SCORERS = ['TFIDF', 'TFIDF.DOCNORM', 'BM25', 'BM25STD', 'DISMAX', 'DOCSCORE', 'HAMMING'] as const;
 

@@ -52,7 +52,9 @@ export function* scoresOf(
 const isAlwaysZero = (scorer: Scorer, { totalLength }: Snapshot): boolean =>
   totalLength === 0 && scorer !== 'BM25' && scorer !== 'DISMAX';
 
-/** The scorers that look at the query. Each method leaves its result in the node's `score`. */
+/**
+ * Implements the scorers that depend on the query's terms. Each scoring method stores its result in the node's `score`.
+ */
 class Relevance {
   readonly #scorer: Scorer;
   readonly #fields: Snapshot['fields'];

@@ -1,20 +1,24 @@
-/** What scores need to know about the whole index. Only visible rows count. */
+/**
+ * Index-wide statistics for scoring, such as inverse document frequency (IDF). Only rows visible to the query are
+ * counted.
+ */
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Work } from '../work.ts';
 import type { Plan } from './plan.ts';
 
 export type Idf = (documents: number, total: number) => number;
 
-/** A whole number. RediSearch counts one document more than there are. */
+/** The IDF, rounded down to an integer. RediSearch overcounts the documents by one, hence `total + 1`. */
 export const plainIdf: Idf = (documents, total) => 31 - Math.clz32(1 + (total + 1) / documents);
 
-/** RediSearch computes the argument in single precision. */
+/** The IDF of BM25STD. As in RediSearch, the logarithm's argument is computed in single precision. */
 export const bm25Idf: Idf = (documents, total) =>
   Math.log(Math.fround(1 + Math.fround((total - documents + 0.5) / (documents + 0.5))));
 
 /**
- * Gives words and tags their `idf`, and puts the children of intersections into RediSearch's order, which decides whose distances
- * lower a score. Returns at most how many documents the node matches.
+ * Sets the `idf` of words and tags. Also sorts the children of intersections as RediSearch does, because the proximity
+ * penalty depends on which children are adjacent. Returns an upper bound on the number of documents that the node
+ * matches.
  */
 export function* addStatistics(plan: Plan, idf: Idf, snapshot: Snapshot): Work<number> {
   const { operator } = plan;

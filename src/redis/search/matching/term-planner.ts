@@ -1,4 +1,7 @@
-/** Plans words with their stems, patterns and tags. A plan is undefined if no visible row has any of its terms. */
+/**
+ * Builds the query plan nodes for words (with their stems), patterns and tags. The methods return undefined if none of
+ * the terms occurs in a document that the query can see.
+ */
 import type { TextField } from '../definition/definition.ts';
 import { searchError } from '../errors.ts';
 import type { Snapshot } from '../index/snapshot.ts';
@@ -28,7 +31,7 @@ export const isAmong = (field: TextField, fields: readonly TextField[] | undefin
 const hasSuffixTrie = ({ flags }: TextField): boolean => flags.has('WITHSUFFIXTRIE');
 
 export class TermPlanner {
-  /** A pattern has more terms than MAXPREFIXEXPANSIONS allows. */
+  /** Whether any pattern matched more terms than MAXPREFIXEXPANSIONS allows. */
   isCut = false;
   readonly #options: MatchOptions;
   readonly #snapshot: Snapshot;
@@ -40,7 +43,9 @@ export class TermPlanner {
     this.#index = snapshot.fields.text;
   }
 
-  /** A word also finds the words that have its stem, and the stem as a word. The weight applies only to the word itself. */
+  /**
+   * A word also matches other words with the same stem, and the stem itself. The weight applies only to the exact word.
+   */
   word({ text, weight }: Query & Pattern, { textFields, isVerbatim }: Scope): Plan | undefined {
     const exact = this.#lookUp(text, this.#maskOf(textFields), weight);
     const stemmed = textFields?.filter(({ flags }) => !flags.has('NOSTEM'));
@@ -92,7 +97,10 @@ export class TermPlanner {
     return children.length === 1 ? children[0] : unionNodeOf('expansion', children, weight);
   }
 
-  /** Patterns match stems too, unless RediSearch would read its suffix trie, which has none. */
+  /**
+   * Expands a pattern into the terms that match it. These include stems, except where RediSearch would use its suffix
+   * trie, which contains no stems.
+   */
   #expand(
     query: Extract<Query, { text: string }>,
     named: Scope['textFields'],

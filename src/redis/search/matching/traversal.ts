@@ -1,4 +1,7 @@
-/** A pass over matching rows. Rows differ much in what they cost, so a step ends after a certain effort. */
+/**
+ * A pausable pass over the matching rows (documents). Rows vary widely in cost, so the pass yields after a fixed amount
+ * of work rather than a fixed number of rows.
+ */
 import { searchError } from '../errors.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';
@@ -6,12 +9,14 @@ import type { RowList } from '../index/visible-rows.ts';
 
 type Visitor = (row: number, place: number) => void;
 
-/** A row is read in one step, so a query is refused if it reads more positions than this in one document. */
+/**
+ * A query fails if it reads more word positions than this in one document, because it cannot yield within a document.
+ */
 const ROW_EFFORT_MAX = 2 ** 22;
 
 export class Traversal {
   readonly snapshot: Snapshot;
-  /** The rows, nodes and positions that this step has read. */
+  /** The number of rows, plan nodes and word positions read since the last yield. */
   effort = 0;
 
   constructor(snapshot: Snapshot) {

@@ -1,4 +1,4 @@
-/** The attributes in `=>{$name: value; …}`. */
+/** Parses the attributes of a query node: `=>{$name: value; …}`. */
 import { searchError, unsupported } from '../errors.ts';
 import { floatOf, integerOf } from './numbers.ts';
 import type { NodeOptions } from './query.ts';
@@ -16,7 +16,7 @@ const BOOLEANS: ReadonlyMap<string, boolean> = new Map([
   ['0', false],
 ]);
 
-/** Reads what follows the arrow. */
+/** Reads the `{…}` that follows `=>`. */
 export function readAttributes(reader: QueryReader): Attribute[] {
   const attributes: Attribute[] = [];
   reader.expect('{');

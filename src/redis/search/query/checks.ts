@@ -6,7 +6,10 @@ import type { QueryReader } from './reader.ts';
 
 const isEmptyTerm = (query: Query): boolean => query.kind === 'term' && query.text === '';
 
-/** `outer`: the text fields to which the nodes above limit this one. */
+/**
+ * Rejects a search for the empty string in fields without INDEXEMPTY. `outer` lists the text fields to which the node's
+ * ancestors restrict it.
+ */
 export function checkEmptyValues(query: Query, outer?: readonly Field[]): void {
   const fields = query.textFields?.filter((field) => outer?.includes(field) ?? true) ?? outer;
   if (isEmptyTerm(query)) requireIndexEmpty(fields ?? []);

@@ -1,4 +1,4 @@
-/** Finds the tokens of a query. The longest token wins, and punctuation without a meaning separates words as a space does. */
+/** Tokenizes a query. The longest match wins, and punctuation with no special meaning separates words like a space. */
 
 const SIGNS = ['"', '|', '(', ')', '{', '}', '[', ']', ':', ';', '-', '~', '*', '%'] as const;
 
@@ -24,7 +24,7 @@ export interface Token {
   readonly text: string;
   readonly at: number;
   readonly end: number;
-  /** The text is the name of a parameter. */
+  /** Whether `text` is the name of a parameter. */
   readonly isParameter: boolean;
 }
 
@@ -54,7 +54,7 @@ export class Lexer {
     this.#isLegacy = isLegacy;
   }
 
-  /** The first token from an offset on. */
+  /** The first token at or after the offset. */
   tokenFrom(from: number): Token | undefined {
     for (let at = from; at < this.#text.length; at += 1) {
       const token = BEGINS_TOKEN[this.#text.charCodeAt(at)] === 1 ? this.#tokenAt(at) : undefined;
@@ -67,7 +67,7 @@ export class Lexer {
   #tokenAt(at: number): Token | undefined {
     const first = this.#text.charAt(at);
     if (first === '@') return this.#nameAt('field', at);
-    // RediSearch's errors quote the two characters behind the equals sign.
+    // The token's text is the two characters after the `=`, because RediSearch's syntax errors quote them.
     if (first === '=' && this.#text[at + 1] === '>')
       return tokenOf('=>', this.#text.slice(at + 1, at + 3), at, at + 2);
     const token =

@@ -1,4 +1,4 @@
-/** The numbers of a query, which are written in it or given as parameters. */
+/** Parses the numbers in a query, whether they are literals or parameters. */
 import { doubleOf } from '../../commands/parse/double.ts';
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { searchError } from '../errors.ts';
@@ -20,7 +20,7 @@ export const integerOf = (text: string): number | undefined =>
 export const invalidNumber = (text: string, parameter: Token): Refusal =>
   searchError(`Invalid numeric value (${text}) for parameter \`${parameter.text}\``);
 
-/** Dialect 1 takes any run of minus signs and opening parentheses before a number. */
+/** Dialect 1 accepts any sequence of minus signs and opening parentheses before a number. */
 export function readOperand(reader: QueryReader, mayBeExclusive = false): Operand {
   let isExclusive = mayBeExclusive && reader.skip('(');
   let minuses = 0;

@@ -1,6 +1,6 @@
 /**
- * The grammar of queries, in dialects 1 to 4. The parser changes its nodes in place until it returns the tree, so that a long
- * list takes linear time. A part that has only stop words is undefined, and the operators around it vanish with it.
+ * Parses queries in dialects 1 to 4. The parser mutates its nodes until it returns the tree, so that a long list takes
+ * linear time. A subexpression of only stop words parses to undefined, and the operators applied to it are dropped too.
  */
 import type { TextField } from '../definition/definition.ts';
 import { searchError } from '../errors.ts';
@@ -21,7 +21,10 @@ import {
 } from './vector-clauses.ts';
 import { readWords } from './words.ts';
 
-/** Parsing and matching recurse, so a deeper query is refused. RediSearch's parser has room for 256 symbols. */
+/**
+ * The maximum nesting depth of a query, since parsing and matching are recursive. RediSearch's parser stack holds 256
+ * symbols.
+ */
 export const DEPTH_MAX = 256;
 
 type Part = Query | undefined;
@@ -34,9 +37,9 @@ class Parser {
   /** The vector clauses, keyed by their placeholder nodes. */
   readonly #clauses = new Map<Query, VectorClause>();
   #depth = 0;
-  /** From dialect 2 on, the operand of `@field:` names no other field. */
+  /** True inside the operand of `@field:`, where dialect 2 and later allow no other field name. */
   #isInField = false;
-  /** Only parentheses have been read so far, so `*` may follow. */
+  /** True while only parentheses have been read, which is the only place where a bare `*` is valid. */
   #isAtStart = true;
 
   constructor(reader: QueryReader) {
@@ -161,7 +164,7 @@ class Parser {
  */
 function extended(list: Query, kind: 'union' | 'intersection', child: Query): Part {
   if (list.kind !== kind || list.textFields !== undefined) return undefined;
-  // The parser has made this array, and has not yet handed it out.
+  // The cast is safe: the parser created this array and has not returned it yet.
   (list.children as Query[]).push(child);
   return list;
 }

@@ -1,6 +1,7 @@
 /**
- * How far the operand of each operator reaches. In RediSearch that depends on the kind of the next token, and not only on
- * operators: in dialect 2, `-a b` negates one word and `-a b*` both. Each set has the tokens with which an operand goes on.
+ * Operator precedence in queries. In RediSearch, where an operand ends depends on the kind of the next token, not only
+ * on operators: in dialect 2, `-a b` negates only `a`, but `-a b*` negates both words. For each operator, the tables
+ * list the tokens that continue its operand.
  */
 import type { TokenKind } from './lexer.ts';
 

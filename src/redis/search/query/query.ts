@@ -1,6 +1,6 @@
 /**
- * A parsed query. The tree has the shape that RediSearch gives it before stemming, because scores depend on that shape.
- * Parameters are filled in, stop words are gone, and fields are those of the index.
+ * A parsed query. The tree has the same shape as RediSearch's before stemming, because scores depend on that shape.
+ * Parameters have been substituted, stop words removed, and field names resolved against the index.
  */
 import type {
   Field,
@@ -11,14 +11,14 @@ import type {
   VectorField,
 } from '../definition/definition.ts';
 
-/** What `@field:` and `=>{…}` say about one node. */
+/** The options that `@field:` and `=>{…}` set on a node. */
 export interface NodeOptions {
-  /** Limits the words in and below the node to these fields, within the limits of the nodes above it. */
+  /** Restricts the words in this subtree to these fields, in addition to any restriction by an ancestor. */
   readonly textFields?: readonly TextField[];
   readonly weight?: number;
   readonly slop?: number;
   readonly isInOrder?: boolean;
-  /** The words in and below the node are not stemmed. */
+  /** If true, the words in this subtree are not stemmed. */
   readonly isVerbatim?: boolean;
 }
 
@@ -56,7 +56,7 @@ interface VectorQuery {
   readonly field: VectorField;
   /** The query vector, already checked to have the field's length. */
   readonly vector: Buffer;
-  /** The name under which results have their distance. */
+  /** The name of the result property that holds the vector distance. */
   readonly distanceName: string | undefined;
 }
 
@@ -65,7 +65,7 @@ export interface VectorRange extends VectorQuery {
   readonly radius: number;
 }
 
-/** KNN, which is always the root. */
+/** A KNN clause, which is always the root of the query tree. */
 export interface Nearest extends VectorQuery {
   readonly kind: 'nearest';
   readonly count: number;
@@ -81,7 +81,7 @@ export type Query = NodeOptions &
     | { readonly kind: 'intersection' | 'phrase' | 'union'; readonly children: readonly Query[] }
     | { readonly kind: 'not' | 'optional'; readonly child: Query }
     | { readonly kind: 'missing'; readonly field: Field }
-    /** INKEYS */
+    /** Matches only the keys listed in INKEYS. */
     | { readonly kind: 'keys'; readonly keys: readonly string[] }
     | Tags
     | NumericRange

@@ -1,4 +1,7 @@
-/** Ranges of numbers, comparisons, and circles on the globe. A field that is unknown or of another kind matches nothing. */
+/**
+ * Parses numeric ranges, comparisons and geo radius clauses. A clause on an unknown field, or on a field of the wrong
+ * type, matches nothing.
+ */
 import type { Field } from '../definition/definition.ts';
 import { searchError } from '../errors.ts';
 import { floatOf, numberOf, type Operand, readOperand } from './numbers.ts';
@@ -59,7 +62,7 @@ function rangeOf(field: Field | undefined, min: Bound, max: Bound): Query {
 function boundOf(reader: QueryReader, operand: Operand, side: 'lower' | 'upper'): Bound {
   const { token, sign, isExclusive } = operand;
   if (!token.isParameter) return { value: numberOf(reader, operand), isIncluded: !isExclusive };
-  // As in RediSearch, only a parenthesis in the query itself excludes the bound.
+  // As in RediSearch, a `(` in a parameter's value is ignored. Only a `(` in the query text makes the bound exclusive.
   const text = reader.textOf(token).replace(/^\(/, '');
   const value = floatOf(text);
   if (value === undefined || sign * value === (side === 'lower' ? Infinity : -Infinity))

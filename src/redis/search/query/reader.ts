@@ -1,4 +1,4 @@
-/** A query that is being read: its next token, its parameters, and the bounds on its size. */
+/** The token stream of the query parser. It also resolves parameters and enforces the size limits of a query. */
 import { noteProgress } from '../../../common/progress.ts';
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { type Definition, type Field, fieldNamed } from '../definition/definition.ts';
@@ -13,14 +13,14 @@ export interface QueryContext {
   readonly hasStopwords: boolean;
 }
 
-/** A query is parsed without a pause, so a larger one is refused. A list of 100,000 UUIDs fits. */
+/** The size limits of a query, which is parsed without yielding. They allow a list of 100,000 UUIDs. */
 export const TOKENS_MAX = 250_000;
 export const QUERY_BYTES_MAX = 4 * 1024 * 1024;
 
 const OPERATOR = /[\t-\r ]*([!=<>]=|[<>])[\t-\r ]*(?=[+-]?(?:[\d$]|inf))/iy;
 
 export class QueryReader {
-  /** Dialect 1 has a grammar of its own, and the later dialects share one. */
+  /** True for dialect 1, whose grammar differs from that of all later dialects. */
   readonly isLegacy: boolean;
   readonly #context: QueryContext;
   readonly #text: string;
@@ -54,7 +54,7 @@ export class QueryReader {
     return this.#token.kind === kind;
   }
 
-  /** The keyword is in lower case. */
+  /** `keyword` must be given in lower case. */
   isAtKeyword(keyword: string): boolean {
     const { kind, text } = this.#token;
     return kind === 'word' && text.length === keyword.length && text.toLowerCase() === keyword;
@@ -105,7 +105,9 @@ export class QueryReader {
     return this.isLegacy ? undefined : OPERATOR.exec(this.#text)?.[1];
   }
 
-  /** A map of the fields pays only once the query has more tokens than the index has fields. */
+  /**
+   * Looks up a field by name. Building a map pays off only once the query has more tokens than the index has fields.
+   */
   fieldOf(name: string): Field | undefined {
     const { definition } = this.#context;
     if (this.#tokens < definition.fields.length) return fieldNamed(definition, name);

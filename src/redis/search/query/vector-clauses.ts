@@ -1,4 +1,7 @@
-/** KNN and VECTOR_RANGE. Their attributes may follow much later, so a clause becomes a node only when the whole query is read. */
+/**
+ * Parses KNN and VECTOR_RANGE clauses. Their `=>{…}` attributes may come much later in the query, so a clause is
+ * converted to a query node only after the whole query has been read.
+ */
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { searchError, unsupported } from '../errors.ts';
 import { vectorBytesOf } from '../vectors/elements.ts';
@@ -14,7 +17,7 @@ export interface VectorClause {
   readonly vector: Token;
   readonly extent: { readonly radius: Operand } | { readonly count: Token; readonly filter: Query };
   readonly options: Attribute[];
-  /** The name behind AS. */
+  /** The name given with AS. */
   readonly alias: string | undefined;
   /** The value of `$yield_distance_as`. */
   yieldedName?: string;
@@ -27,7 +30,7 @@ const invalid = (reason: string): Refusal => searchError(`Error parsing vector s
 const wrongCommand = (expected: string, { at, text }: Token): Refusal =>
   searchError(`Syntax error: ${expected} at offset ${at} near ${text}`);
 
-/** Reads what follows the arrow. */
+/** Reads the `[KNN …]` that follows `=>`. */
 export function readNearest(reader: QueryReader, filter: Query): VectorClause {
   reader.expect('[');
   const command = reader.expect('word');
@@ -61,7 +64,7 @@ export function readVectorRange(reader: QueryReader, fieldName: string): VectorC
   return { fieldName, vector, extent: { radius }, options: [], alias: undefined };
 }
 
-/** Returns whether the attribute is one for vectors. */
+/** Applies a vector-specific attribute to the clause. Returns false for any other attribute. */
 export function addVectorAttribute(clause: VectorClause, attribute: Attribute): boolean {
   const { name, value } = attribute;
   if (value === '') return false;

@@ -1,6 +1,6 @@
 /**
- * The options of KNN and VECTOR_RANGE. All are checked as RediSearch checks them, but EPSILON and BATCH_SIZE have no effect: they tune
- * the search in a graph, and there is none.
+ * The options of KNN and VECTOR_RANGE, validated as in RediSearch. EPSILON and BATCH_SIZE have no effect: they tune the
+ * search of an HNSW graph, which Piazza does not build.
  */
 import type { VectorField } from '../definition/definition.ts';
 import { searchError } from '../errors.ts';
@@ -45,7 +45,7 @@ const RULES: ReadonlyMap<string, Rule> = new Map(
 
 export const isVectorOption = (name: string): boolean => RULES.has(name.toLowerCase());
 
-/** Returns the values by their names, both in lower case. */
+/** Validates the options, and returns a map from name to value, both in lower case. */
 export function checkedOptions(
   options: readonly Attribute[],
   field: VectorField,

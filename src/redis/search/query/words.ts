@@ -1,4 +1,4 @@
-/** The words, phrases and patterns that are looked for in text fields. */
+/** Parses the words, phrases and patterns that a query searches for in text fields. */
 import { lowerCaseOf } from '../text/case.ts';
 import { type Token, unescaped } from './lexer.ts';
 import { floatOf } from './numbers.ts';
@@ -13,7 +13,7 @@ const normalized = (text: string): string => lowerCaseOf(unescaped(text));
 
 const termOf = (text: string): Query => ({ kind: 'term', text: normalized(text) });
 
-/** A stop word gives no node. */
+/** Returns undefined for a stop word. */
 export function readWords(reader: QueryReader): Query | undefined {
   const pattern = readPattern(reader);
   if (pattern !== undefined) return { kind: pattern.kind, text: lowerCaseOf(pattern.text) };
@@ -30,7 +30,7 @@ export function readPattern(reader: QueryReader): Pattern | undefined {
   return { kind, text: unescaped(reader.textOf(reader.next())) };
 }
 
-/** Reads terms that follow each other. RediSearch drops the stop words among them from the third place on. */
+/** Reads consecutive terms. As in RediSearch, stop words are dropped unless they are among the first two terms. */
 export function readTermList(reader: QueryReader): Token[] {
   const terms = [reader.expectTerm()];
   if (!reader.isAtTerm()) return terms;
@@ -63,7 +63,10 @@ function phraseOf(reader: QueryReader, text: string): Query {
   return children.length === 0 ? { kind: 'none' } : { kind: 'phrase', children, isVerbatim: true };
 }
 
-/** In dialect 1, a run of words binds more tightly than any operator. From its third place on, a number ends the run. */
+/**
+ * In dialect 1, a run of words binds more tightly than any operator. A number ends the run, unless it is one of the
+ * first two terms.
+ */
 function readLegacyTerms(reader: QueryReader): Query {
   const first = termOf(reader.expectTerm().text);
   if (!reader.isAtTerm()) return first;
@@ -74,7 +77,7 @@ function readLegacyTerms(reader: QueryReader): Query {
 }
 
 function readLegacyPhrase(reader: QueryReader): Query {
-  // In later dialects a quote is a token only if it is never closed.
+  // In dialect 2 and later, a bare `"` token can only be an unclosed quote.
   if (!reader.isLegacy) throw reader.syntaxError();
   const children = readTermList(reader).map(({ text }) => termOf(text));
   reader.expect('"');

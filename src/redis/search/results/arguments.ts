@@ -1,10 +1,10 @@
-/** Reads the arguments of a query one after the other, with RediSearch's rules for numbers and its words for mistakes. */
+/** Reads a command's arguments in sequence, with RediSearch's number syntax and error messages. */
 import { noteProgress } from '../../../common/progress.ts';
 import { endOf } from '../../commands/parse/double.ts';
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { searchError } from '../errors.ts';
 
-/** No keyword or number is longer. */
+/** An upper bound on the length of a keyword or number. */
 const WORD_BYTES_MAX = 400;
 
 const UNSIGNED_MAX = 2 ** 32 - 1;
@@ -16,7 +16,7 @@ const OUT_OF_BOUNDS = 'Value is outside acceptable bounds';
 const badArguments = (option: string, why: string): Refusal =>
   searchError(`Bad arguments for ${option}: ${why}`);
 
-/** Methods with an `option` throw a `Refusal` that names it. */
+/** The `option` parameter of a method is the option name to quote if the method throws a `Refusal`. */
 export class Arguments {
   readonly #args: readonly Buffer[];
   #at = 0;
@@ -91,7 +91,7 @@ export class Arguments {
     return Array.from({ length: this.remaining }, () => this.text(''));
   }
 
-  /** The error for a next argument that is no option. */
+  /** Builds the error that reports the next argument as unknown. */
   unknown(within = '<main>'): Refusal {
     const word = this.#args[this.#at]?.toString('latin1', 0, WORD_BYTES_MAX) ?? '';
     return searchError(`Unknown argument \`${word}\` at position ${this.#at} for ${within}`);

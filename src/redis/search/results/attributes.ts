@@ -1,4 +1,4 @@
-/** What FT.SEARCH shows of each document. */
+/** Reads the fields that FT.SEARCH returns for each document. */
 import { noteProgress } from '../../../common/progress.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -95,7 +95,7 @@ export class AttributeReader {
     if (distances !== undefined) return (_document, _row, place) => distanceAt(distances, place);
     if (!this.#isWhole || snapshot.definition.keyType === 'JSON')
       return loaderOf(source, snapshot, request.isMultiValued);
-    // Without RETURN this is the sort key, which a hash shows as it was written.
+    // Without RETURN, this property can only be the sort key. For a hash, return the field's original value.
     return (document, _row, place) =>
       (document.kind === 'HASH' ? document.get(name)?.toString('latin1') : undefined) ??
       page.sortKeyAt(place);

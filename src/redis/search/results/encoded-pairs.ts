@@ -1,4 +1,7 @@
-/** The attributes of one result, encoded once. Bulk strings are the same in RESP2 and RESP3, so only the header before them differs. */
+/**
+ * The attributes of one result, encoded once for both RESP2 and RESP3. Bulk strings are the same in both protocols, so
+ * only the array or map header differs.
+ */
 import { noteProgress } from '../../../common/progress.ts';
 import { Encoded, type ListingWriter, type Reply } from '../../../common/reply.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
@@ -23,7 +26,7 @@ export class EncodedPairs {
   }
 
   decoded(): readonly Reply[] {
-    return decodeReply(this.bytes) as readonly Reply[]; // `bytes` is an array.
+    return decodeReply(this.bytes) as readonly Reply[]; // `bytes` encodes a RESP array.
   }
 }
 

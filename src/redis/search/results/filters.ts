@@ -1,4 +1,7 @@
-/** FILTER and GEOFILTER, which are older ways to write a range and a radius. Nothing passes a filter on a field of another type. */
+/**
+ * FILTER and GEOFILTER, the legacy syntax for numeric ranges and geo radius queries. A filter on a field of the wrong
+ * type matches nothing.
+ */
 import { type Definition, fieldNamed } from '../definition/definition.ts';
 import { searchError } from '../errors.ts';
 import type { Query } from '../query/query.ts';

@@ -1,4 +1,7 @@
-/** Makes the text of HIGHLIGHT and SUMMARIZE from the places of the matching words. Texts are cut where RediSearch cuts them. */
+/**
+ * Builds the output of HIGHLIGHT and SUMMARIZE from the offsets of the matching words. Fragment boundaries are the same
+ * as in RediSearch.
+ */
 import { noteProgress } from '../../../common/progress.ts';
 import type { MemoryAccount } from '../memory.ts';
 import { isSeparator } from '../text/tokenizer.ts';
@@ -19,14 +22,14 @@ interface Range {
 
 /** A word of the text that matches a term of the query. */
 export interface Hit extends Range {
-  /** Stop words are not counted. */
+  /** The word's position in the text, not counting stop words. */
   readonly position: number;
   readonly term: { readonly idf: number };
 }
 
 interface Fragment extends Range {
   readonly hits: readonly Hit[];
-  /** How many words between the hits do not match. */
+  /** The number of non-matching words between the hits. */
   readonly otherWords: number;
   readonly score: number;
 }
@@ -84,7 +87,7 @@ function* fragmentsOf(all: readonly Hit[]): Work<readonly Fragment[]> {
   return fragments;
 }
 
-/** The fragments keep the order of the text. */
+/** The `count` highest-scoring fragments, in text order. */
 function* bestOf(
   fragments: readonly Fragment[],
   count: number,
@@ -97,7 +100,10 @@ function* bestOf(
   return fragments.filter((_, place) => best.has(place));
 }
 
-/** The outermost word on each side is dropped, since it may be cut. */
+/**
+ * Extends a fragment with its surrounding context. The outermost word on each side is dropped, since it may be
+ * truncated.
+ */
 function contextOf(text: string, fragment: Fragment, bounds: Range, contextWords: number): Range {
   if (contextWords <= fragment.otherWords) return fragment;
   const bytes = Math.floor((contextWords - fragment.otherWords) / 2) * WORD_BYTES;
@@ -108,7 +114,7 @@ function contextOf(text: string, fragment: Fragment, bounds: Range, contextWords
   };
 }
 
-/** Goes forward or backward over a word and the separators behind it, at most to `limit`. */
+/** Moves towards `limit`, forward or backward, past one word and then past any separators. */
 const nextWord = (text: string, from: number, limit: number): number =>
   skipped(text, skipped(text, from, limit, 'word'), limit, 'separators');
 
@@ -121,12 +127,12 @@ function skipped(text: string, from: number, limit: number, what: 'word' | 'sepa
   return at;
 }
 
-/** The summary of a text without a match ends at a separator, if the text has one. */
+/** Summarizes a text that has no match by its beginning, cut at a word separator if there is one. */
 function beginningOf(text: string, { contextWords, fragmentsMax }: Summary): string {
   const head = singleSpaced(text.slice(0, (contextWords * fragmentsMax + 1) * WORD_BYTES));
   const last = skipped(head, head.length - 1, -1, 'word');
   return last < 0 ? head : head.slice(0, head[last] === ' ' ? last : last + 1);
 }
 
-/** `\s` would also match a byte of some UTF-8 characters. */
+/** Collapses whitespace. `\s` is avoided because it also matches 0xA0, which occurs inside UTF-8 characters. */
 const singleSpaced = (text: string): string => text.replace(/[ \t-\r]{2,}|[\t-\r]/g, ' ');

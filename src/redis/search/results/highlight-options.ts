@@ -7,7 +7,7 @@ import type { Property } from './loading.ts';
 
 export interface Summary {
   readonly fragmentsMax: number;
-  /** The words around the matches of one fragment. */
+  /** The number of context words around the matches of a fragment (LEN). */
   readonly contextWords: number;
   readonly separator: string;
 }
@@ -18,14 +18,14 @@ export interface Style {
 }
 
 export interface StyleOption {
-  /** Without names, the style is the default. */
+  /** The fields to which the style applies. If empty, the style is the default style. */
   readonly names: readonly string[];
   readonly style: Style;
 }
 
 export interface FieldStyle extends Style {
   readonly field: TextField;
-  /** The name under which results have the field. */
+  /** The field's name in the reply. */
   readonly name: string;
 }
 

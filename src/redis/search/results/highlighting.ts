@@ -33,13 +33,13 @@ interface Source {
 
 type TermOf = (word: string, field: TextField) => Hit['term'] | undefined;
 
-/** Takes and returns the attributes of a result, as names and values in turn. */
+/** Applies the styles to a result's attributes. Both input and output are alternating names and values. */
 export function* highlighted(
   attributes: readonly Reply[],
   styles: KeyMap<FieldStyle, string>,
   source: Source,
 ): Work<readonly Reply[]> {
-  // A document's own bytes are not valid beyond this step.
+  // Copy the values, because the document's buffers are invalid after a yield.
   const result = attributes.map((reply): Reply => (Buffer.isBuffer(reply) ? Buffer.from(reply) : reply));
   const termOf = yield* termFinderOf(source);
   for (let at = 0; at < result.length; at += 2) {

@@ -91,7 +91,7 @@ function jsonLoaderOf(identifier: string, field: Field | undefined, isMultiValue
     const [first] = matches;
     if (first === undefined) return undefined;
     if (!isMultiValued) return valueOf(first);
-    // RediSearch answers with its sort key here, which has no brackets for a single value.
+    // For a SORTABLE field, RediSearch returns the stored sort key, so a single value is not wrapped in brackets.
     if (isSortable && matches.length === 1 && !nodes.isContainer(first))
       return nodes.isBoolean(first) ? String(nodes.isTrue(first)) : valueOf(first);
     return multiValueOf(first, matches);
@@ -106,7 +106,7 @@ function multiValueOf(first: Node, matches: readonly Node[]): MultiValue | undef
   return new MultiValue(valueOf(single), listed(matches.map(nodes.textOf), '[]').toString('latin1'));
 }
 
-/** A boolean is 0 or 1, and a container is its JSON text. */
+/** Converts a JSON node to a value. A boolean becomes 0 or 1, and an array or object becomes its JSON text. */
 export function valueOf(node: Node): Value {
   if (nodes.isNumber(node)) return Number(nodes.digitsOf(node));
   if (nodes.isBoolean(node)) return Number(nodes.isTrue(node));

@@ -1,4 +1,6 @@
-/** The order of the results of FT.SEARCH. A *place* is a position in `Matches.rows`, so a lower place has an older document. */
+/**
+ * Orders the results of FT.SEARCH. A *place* is an index into `Matches.rows`, so a lower place means an older document.
+ */
 import { fieldNamed } from '../definition/definition.ts';
 import { compareValues, singleOf, type Value, weightOf } from '../expressions/value.ts';
 import type { Snapshot } from '../index/snapshot.ts';
@@ -54,14 +56,14 @@ function byScore(scores: Float64Array | undefined): Comparison {
   return scores === undefined ? () => 0 : (a, b) => (scores[b] ?? 0) - (scores[a] ?? 0);
 }
 
-/** DESC also reverses ties. Documents without the key are last in both directions. */
+/** DESC also reverses the order of ties. Documents without a sort key come last in both directions. */
 function byKey(keyAt: KeyAt, isDescending: boolean): Comparison {
   const sign = isDescending ? -1 : 1;
   let last = -1;
   let right: Value | undefined;
   return (a, b) => {
     const left = keyAt(a);
-    // Most comparisons are with the worst result so far.
+    // Cache the right-hand key, because most comparisons are against the worst result so far.
     if (b !== last) right = keyAt(b);
     last = b;
     if (left !== undefined && right !== undefined) return sign * (compareValues(left, right) || a - b);
@@ -89,7 +91,7 @@ function* sortKeysOf(
   return yield* kept((place) => loaded(rows[place]), rows.length, snapshot);
 }
 
-/** Reads each key once. */
+/** Reads every sort key once, and returns a lookup into the cached keys. */
 function* kept(keyAt: KeyAt, length: number, { memory }: Snapshot): Work<KeyAt> {
   const keys: (Value | undefined)[] = [];
   while (keys.length < length) {

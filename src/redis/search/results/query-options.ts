@@ -1,4 +1,4 @@
-/** The options that FT.SEARCH and FT.AGGREGATE share: how they are read, and the query that they make. */
+/** Parses the options that FT.SEARCH and FT.AGGREGATE share, and builds the query request from them. */
 import { type Definition, type TextField } from '../definition/definition.ts';
 import { languageNamed, refuseUnsupportedLanguage } from '../definition/languages.ts';
 import { searchError, unsupported } from '../errors.ts';
@@ -16,7 +16,7 @@ const DIALECT_MAX = 4;
 /** From this dialect on, a JSON path gives all its matches. */
 const MULTI_VALUE_DIALECT = 3;
 
-/** A `Map` takes quadratic time for much longer names. */
+/** Parameter names are limited in length, because filling a `Map` with very long string keys takes quadratic time. */
 const PARAMETER_NAME_BYTES_MAX = 4096;
 
 const FLAGS = [
@@ -55,13 +55,13 @@ export interface QueryRequest {
   readonly flags: ReadonlySet<QueryFlag>;
   readonly dialect: number;
   readonly timeoutMs: number | undefined;
-  /** FORMAT EXPAND */
+  /** Whether FORMAT EXPAND was given. */
   readonly isExpanded: boolean;
   /** Whether a JSON path gives all its matches, and not only the first. */
   readonly isMultiValued: boolean;
   /** False with WITHOUTCOUNT, which is the default of dialect 4. */
   readonly isCounted: boolean;
-  /** The properties under which results have the distances of vector queries. */
+  /** The names of the result properties that hold vector distances. */
   readonly distanceNames: readonly string[];
 }
 
@@ -117,7 +117,7 @@ const readerOf =
     return true;
   };
 
-/** Reads the next option if it is a shared one, and says whether it was. */
+/** Reads the next option if it is common to FT.SEARCH and FT.AGGREGATE. Returns false otherwise. */
 export const readQueryOption = readerOf(QUERY_OPTIONS);
 
 /** Like `readQueryOption`, but only for the options that may also follow a step of FT.AGGREGATE. */

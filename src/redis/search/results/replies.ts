@@ -1,6 +1,7 @@
 /**
- * The reply to a query: a flat list in RESP2, and nested maps in RESP3. The client's protocol is not known here, so each result is
- * kept once, mostly as encoded bytes, and gets its frame when the reply is written.
+ * The reply to a query: a flat list in RESP2, and nested maps in RESP3. The client's protocol is not known here, so
+ * each result is stored once, mostly as encoded bytes. The protocol-specific framing is added when the reply is
+ * written.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import {
@@ -37,7 +38,7 @@ const STRING = new Simple('STRING');
 const EXPAND = new Simple('EXPAND');
 const NEEDS_RESP3 = new Failure('EXPAND format is only supported with RESP3');
 
-/** What a result may have before its attributes. */
+/** The metadata items (the *head*) that may precede a result's attributes. */
 export type HeadName = 'id' | 'score' | 'payload' | 'sortkey';
 
 export interface Envelope {
@@ -63,12 +64,15 @@ export class ResultList {
     this.#memory = memory;
   }
 
-  /** The bytes that the list has taken from its account. */
+  /** The bytes that this list has charged to its memory account. */
   get weight(): number {
     return this.#weight;
   }
 
-  /** `head` has a value for each of the head's names. `attributes` are names and values in turn, and are absent with NOCONTENT. */
+  /**
+   * `head` has one value for each of `headNames`. `attributes` are alternating names and values, or undefined with
+   * NOCONTENT.
+   */
   add(head: readonly Reply[], attributes: readonly Reply[] | undefined): void {
     const isEncodable = attributes?.every((reply) => Buffer.isBuffer(reply)) === true;
     const objects = 2 + head.length + (isEncodable ? 0 : (attributes?.length ?? 0));
@@ -163,7 +167,7 @@ function partsOf({ head, attributes }: Result): readonly Reply[] {
   return [...head, attributes instanceof Pairs ? attributes : pairsOf(attributes.decoded())];
 }
 
-/** Every other element is a name, which is a Buffer. */
+/** Pairs up a list of alternating names and values. The names are always Buffers. */
 const pairsOf = (list: readonly Reply[]): Pairs =>
   new Pairs(
     Array.from({ length: list.length / 2 }, (_, pair) => [list[2 * pair] as Buffer, list[2 * pair + 1]]),

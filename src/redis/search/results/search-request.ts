@@ -29,12 +29,12 @@ const LIMIT_PRESET: Limit = { offset: 0, count: 10 };
 const REPEATED_OPTIONS_MAX = 1024;
 
 export interface SortBy {
-  /** A field of the index, or a distance. */
+  /** The name of an index field or of a vector distance. */
   readonly name: string;
   readonly isDescending: boolean;
 }
 
-/** What a result shows of its document. */
+/** The parts of each document that the reply includes. */
 export interface Content {
   readonly properties: readonly Property[];
   /** Whether the whole document follows the properties, as it does without RETURN. */
@@ -73,7 +73,7 @@ const READERS: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ['SUMMARIZE', (args, { styles }) => styles.push(readSummarize(args))],
 ]);
 
-/** `words` begin with the names of the command and of the index. */
+/** `words` is the whole command, including the command name and the index name. */
 export function parseSearch(
   words: readonly Buffer[],
   definition: Definition,

@@ -1,11 +1,14 @@
-/** Finds the first items of an order, in slices. A heap holds the best so far, with the worst of them at its root. */
+/**
+ * A pausable top-k sort. Items are identified by their index in the input (their *place*). A heap holds the best items
+ * so far, with the worst of them at its root.
+ */
 import type { MemoryAccount } from '../memory.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';
 
-/** Compares two items by their places. The result is negative if the first comes first. */
+/** Compares the items at two places. The result is negative if `a` sorts before `b`. */
 export type Comparison = (a: number, b: number) => number;
 
-/** The places of the first `count` of `length` items, in order. Equal items keep the order of their places. */
+/** Sorts `length` items, and returns the places of the first `count`. The sort is stable. */
 export function* sortedPlaces(
   length: number,
   count: number,
@@ -25,7 +28,10 @@ class Heap {
   readonly places: Uint32Array;
   readonly #length: number;
   readonly #compare: Comparison;
-  /** Items are often nearly sorted, such as by time. Few enter the heap if the better end is read first. */
+  /**
+   * Whether to scan the input from its end. Input is often nearly sorted (by time, say), and few items enter the heap
+   * if the best are read first.
+   */
   readonly #isBackward: boolean;
   #size: number;
   #seen = 0;
@@ -38,7 +44,9 @@ class Heap {
     this.#isBackward = this.#isBefore(length - 1, 0);
   }
 
-  /** Offers some more items to the heap, which fills from its leaves. Returns whether all have been offered. */
+  /**
+   * Feeds the next batch of items to the heap, which is built bottom-up. Returns true once all items have been read.
+   */
   select(): boolean {
     const length = this.#length;
     const size = this.#size;
@@ -52,7 +60,7 @@ class Heap {
     return seen === length;
   }
 
-  /** Moves some of the worst items behind the heap. Returns whether `places` is sorted. */
+  /** Runs a batch of heapsort steps, each moving the worst item to the end. Returns true once `places` is sorted. */
   drain(): boolean {
     const { places } = this;
     for (let cost = 0; cost < ROWS_PER_STEP && this.#size > 1; cost += 1) {
@@ -64,7 +72,7 @@ class Heap {
     return this.#size === 1;
   }
 
-  /** Puts an item at a position or below it, and returns the number of comparisons. */
+  /** Sifts an item down from heap position `from`, and returns the number of comparisons. */
   #sink(place: number, from: number): number {
     const { places } = this;
     let at = from;

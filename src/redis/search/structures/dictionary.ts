@@ -1,8 +1,8 @@
 /**
- * Gives texts dense ids, and keeps them in byte order, outside the JavaScript heap.
+ * Maps strings to dense ids, and keeps the strings in byte order, outside the JavaScript heap.
  *
- * The ids are in sorted pages, where a binary search finds any text. A hash table in front of them is only a cache. So the table
- * grows without rehashing, and texts that are made to collide cost no more than a search.
+ * The ids are stored in sorted pages, where a binary search finds any string. The hash table in front of the pages is
+ * only a cache. So it can grow without rehashing, and deliberate hash collisions cost no more than a binary search.
  */
 import { finalise, fnv1aOfBytes } from '../../../common/util/hash.ts';
 import { bytesOfText, type Part } from '../../../common/util/short-copy.ts';
@@ -11,7 +11,7 @@ import { Texts } from './texts.ts';
 
 const PAGE_LENGTH = 512;
 const ID_BYTES = 4;
-/** Includes what V8 needs for the page's objects. */
+/** The memory of one page, including its heap overhead. */
 const PAGE_BYTES = PAGE_LENGTH * ID_BYTES + 250;
 const CACHE_LENGTH_MAX = 1 << 20;
 
@@ -33,12 +33,18 @@ export class Dictionary {
   readonly #memory: MemoryAccount;
   readonly #texts: Texts;
   readonly #pages: Page[] = [];
-  /** Copies of the first text of each page but the first. They lie together, and so stay in the processor's cache. */
+  /**
+   * The separator keys: a copy of the lowest text of every page after page 0. They are stored contiguously to stay in
+   * the CPU cache.
+   */
   readonly #boundTexts: Texts;
   readonly #bounds: number[] = [];
   /** The hash table. Each slot holds an id + 1, or 0 if empty. */
   #cache = new Uint32Array(16);
-  /** During a search: how many bytes the text shares with its nearest known neighbours. Comparisons skip those. */
+  /**
+   * During a binary search: the length of the prefix that the sought text shares with the current lower and upper
+   * bound. Comparisons skip the shared bytes.
+   */
   #sharedBelow = 0;
   #sharedAbove = 0;
 
@@ -71,12 +77,12 @@ export class Dictionary {
     return this.#texts.textOf(id);
   }
 
-  /** The result is a view, which nobody may change. */
+  /** Returns a view of the dictionary's memory, which must not be modified. */
   bytesOf(id: number): Buffer {
     return this.#texts.bytesOf(id);
   }
 
-  /** The ids in the order of their texts, from this text on. Texts may be added meanwhile. */
+  /** Yields the ids of all texts ≥ `text`, in text order. Texts may be added during the iteration. */
   *from(text: string): Generator<number, void, undefined> {
     let { page, at } = this.#placeOf(partOf(bytesOfText(text)));
     for (let current = this.#pages[page]; current !== undefined; current = this.#pages[page]) {
@@ -93,7 +99,7 @@ export class Dictionary {
     }
   }
 
-  /** The id of a text, or the place for it. */
+  /** Returns the id of a text, or its insertion point if the text is absent. */
   #find(part: Part): number | Place {
     const slot = this.#slotOf(part);
     const cached = (this.#cache[slot] ?? 0) - 1;
@@ -115,7 +121,7 @@ export class Dictionary {
     return at >= 0 ? { page: ~bound, at, id: page.ids[at] } : { page: ~bound, at: ~at, id: undefined };
   }
 
-  /** The position of a text among these ids, or the complement of the position that it would get. */
+  /** Binary search. Returns the text's position in `ids`, or the bitwise complement of its insertion point. */
   #search(texts: Texts, ids: ArrayLike<number>, length: number, part: Part): number {
     let low = 0;
     let high = length;
@@ -151,7 +157,10 @@ export class Dictionary {
     return finalise(fnv1aOfBytes(bytes, from, to)) & (this.#cache.length - 1);
   }
 
-  /** A text's slot gains one bit of its hash, so the text is still found if both halves are copies of the old table. */
+  /**
+   * Doubles the hash table. Slots now use one more bit of the hash, so copying the old table into both halves keeps
+   * every entry reachable.
+   */
   #growCache(): void {
     const old = this.#cache;
     this.#memory.take(old.byteLength);

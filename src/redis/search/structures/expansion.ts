@@ -1,4 +1,6 @@
-/** Finds the words or tags that a pattern stands for, within MINPREFIX and MAXPREFIXEXPANSIONS. */
+/**
+ * Expands a pattern into the words or tags that match it, subject to the MINPREFIX and MAXPREFIXEXPANSIONS settings.
+ */
 import { matcherOf } from '../../commands/glob.ts';
 import type { Pattern } from '../query/query.ts';
 import type { SearchSettings } from '../settings.ts';
@@ -8,7 +10,7 @@ import { searchError } from '../errors.ts';
 
 export interface Expansion {
   readonly ids: number[];
-  /** More texts match than MAXPREFIXEXPANSIONS allows. */
+  /** Whether `ids` was truncated because more texts match than MAXPREFIXEXPANSIONS allows. */
   readonly isCut: boolean;
 }
 
@@ -16,7 +18,7 @@ export interface Expansion {
 const BYTES_PER_STEP = 16_384;
 const BYTES_PER_TEXT = 48;
 
-/** Matching a wildcard with `?` takes time in proportion to the pattern's length times the text's. */
+/** The length limit of a wildcard with `?`, because matching takes O(pattern length × text length) time. */
 const WILDCARD_BYTES_MAX = 1_024;
 
 export function* expand(
@@ -36,7 +38,7 @@ export function* expand(
   return yield* withPrefix(dictionary, prefixOf(pattern), isTaken, settings.maxPrefixExpansions);
 }
 
-/** Collects ids in the order of their texts. */
+/** The ids of up to `countMax` texts that start with `prefix` and pass `isTaken`, in text order. */
 export function* withPrefix(
   dictionary: Dictionary,
   prefix: string,
@@ -65,7 +67,7 @@ function prefixOf({ kind, text }: Pattern): string {
   return kind === 'prefix' ? text : '';
 }
 
-/** The test for texts that have the pattern's prefix. */
+/** Returns a matcher for the pattern. The matcher assumes that a candidate starts with `prefixOf(pattern)`. */
 function testOf({ kind, text }: Pattern): (candidate: string) => boolean {
   if (kind === 'prefix') return () => true;
   if (kind === 'suffix') return (candidate) => candidate.endsWith(text);
@@ -79,6 +81,6 @@ function testOf({ kind, text }: Pattern): (candidate: string) => boolean {
   return (candidate) => matches(decoded(candidate));
 }
 
-/** A `?` stands for a character, and not for a byte. */
+/** Decodes UTF-8, so that `?` matches one character rather than one byte. */
 const decoded = (text: string): string =>
   /[\x80-\xff]/.test(text) ? Buffer.from(text, 'latin1').toString() : text;

@@ -1,4 +1,7 @@
-/** Says for each of many numbered items where it is: in which chunk, at which offset, and how long. Growing copies at most one page. */
+/**
+ * Maps each item id to the item's location: chunk, offset and length. The table is split into pages, so growing it
+ * copies at most one page.
+ */
 import type { MemoryAccount } from '../memory.ts';
 
 const PAGE_BITS = 14;

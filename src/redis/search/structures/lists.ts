@@ -1,6 +1,7 @@
 /**
- * Many numbered lists of 32-bit values, which only grow. Short lists share chunks, in blocks whose sizes are powers of two, and a
- * long list has a chunk of its own. A block that a list has outgrown is never used again, because a paused query may still read it.
+ * A collection of append-only lists of 32-bit values, addressed by list number. Short lists share chunks, in blocks
+ * whose sizes are powers of two, and a long list has its own chunk. A block that a list has outgrown is never reused,
+ * because a paused query may still read it.
  */
 import type { MemoryAccount } from '../memory.ts';
 import { Extents } from './extents.ts';
@@ -8,7 +9,7 @@ import { Extents } from './extents.ts';
 const SHARED_LENGTH_MAX = 128;
 const CHUNK_LENGTH_MAX = 1 << 16;
 const VALUE_BYTES = 4;
-/** What V8 needs for a typed array beside its values. */
+/** The heap overhead of a typed array, excluding its elements. */
 const ARRAY_BYTES = 200;
 const NONE = new Uint32Array(0);
 
@@ -29,7 +30,7 @@ export class Lists {
     return this.#extents.lengthOf(list);
   }
 
-  /** The view stays valid, and does not get later values. */
+  /** Returns a view of the list's current values. The view stays valid, but does not show values pushed later. */
   of(list: number): Uint32Array {
     const offset = this.#extents.offsetOf(list);
     return this.#chunkOf(list).subarray(offset, offset + this.lengthOf(list));

@@ -1,12 +1,15 @@
-/** Intersection, union and difference of lists of rows. A result may be one of the given lists, or a view of one. */
+/**
+ * Intersection, union and difference of sorted lists of row numbers (document versions). A result may share memory with
+ * an input list.
+ */
 import { isVisible, type RowList, type VisibleRows } from '../index/visible-rows.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';
 
 export const NO_ROWS: RowList = new Uint32Array(0);
 
-/** Up to this many rows are sorted directly, in one step. More are ordered with a bitmap. */
+/** Lists of up to this many rows are sorted directly, without yielding. Longer lists are sorted using a bitmap. */
 const SORTED_ROWS_MAX = 2048;
-/** The fixed cost of each list, in rows. */
+/** The fixed overhead of processing one list, expressed as a number of rows. */
 const ROWS_PER_LIST = 16;
 
 export type Scope = Pick<VisibleRows, 'memory' | 'visible' | 'end' | 'count'>;
@@ -52,13 +55,13 @@ export function* without(rows: RowList, others: RowList, snapshot: Scope): Work<
   return others.length === 0 ? rows : yield* filtered(rows, membershipFilter(others, false), snapshot);
 }
 
-/** Rows from the snapshot's end on are left out. Other invisible rows stay. */
+/** The union omits rows at or above `snapshot.end`, but may include other rows that are not visible in the snapshot. */
 export function* unionOf(lists: readonly RowList[], snapshot: Scope): Work<RowList> {
   const filled = lists.filter(({ length }) => length > 0);
   return filled.length > 1 ? yield* ordered(filled, snapshot) : below(filled[0] ?? NO_ROWS, snapshot.end);
 }
 
-/** As `unionOf`, for rows in any order and with repetitions. */
+/** Like `unionOf`, but the inputs may be unsorted and contain duplicates. */
 export function* ordered(parts: readonly Uint32Array[], snapshot: Scope): Work<RowList> {
   const total = parts.reduce((sum, { length }) => sum + length, 0);
   if (total <= SORTED_ROWS_MAX) return below(sortedInto(allocate(total, snapshot), parts), snapshot.end);
@@ -91,13 +94,13 @@ export function* filtered(
     length += filter(rows.subarray(at, at + step), target.subarray(length));
   }
   if (length < rows.length && length > rows.length / 8) return target.subarray(0, length);
-  // A query with many operands would otherwise keep a long array for each short or unchanged result.
+  // Free `target`, or a query with many operands would hold a large array for each short or unchanged result.
   const isUnchanged = length === rows.length;
   snapshot.memory.release(target.byteLength - (isUnchanged ? 0 : length * target.BYTES_PER_ELEMENT));
   return isUnchanged ? rows : target.slice(0, length);
 }
 
-/** Looks at the newest rows first, since the old ones are those that get replaced. */
+/** Checks the newest rows first, since older rows are more likely to have been superseded. */
 export function hasVisibleRow(rows: RowList, { visible, end }: Scope): boolean {
   for (let at = rows.length - 1; at >= 0; at -= 1) {
     const row = rows[at] ?? 0;
@@ -151,7 +154,7 @@ function sortedInto(target: Uint32Array, parts: readonly Uint32Array[]): RowList
   return length === filled ? target : target.subarray(0, length);
 }
 
-/** Sets the bits of one step's rows, and returns how many rows it has read. */
+/** Sets the bits of up to `ROWS_PER_STEP` rows, and returns the number of rows read. */
 function setBits(bits: Uint32Array, rows: Uint32Array, from: number, end: number): number {
   const to = Math.min(from + ROWS_PER_STEP, rows.length);
   for (let at = from; at < to; at += 1) {
@@ -173,7 +176,7 @@ function* rowsOfBits(bits: Uint32Array, countMax: number, snapshot: Scope): Work
   return target.subarray(0, length);
 }
 
-/** Appends the rows of one step's words, and returns the new length. */
+/** Appends the rows that are set in the next `WORDS_PER_STEP` bitmap words to `target`, and returns its new length. */
 function appendBits(bits: Uint32Array, from: number, target: Uint32Array, filled: number): number {
   const to = Math.min(from + WORDS_PER_STEP, bits.length);
   let length = filled;

@@ -1,4 +1,7 @@
-/** Numbered texts outside the JavaScript heap. A text never moves, so growing copies none. */
+/**
+ * An append-only store of strings, addressed by id, outside the JavaScript heap. Stored strings are never moved or
+ * copied when the store grows.
+ */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { putPart, type Part } from '../../../common/util/short-copy.ts';
 import type { MemoryAccount } from '../memory.ts';
@@ -40,8 +43,8 @@ export class Texts {
   }
 
   /**
-   * Compares a text with a part whose first `equal` bytes are known to be the same. The sign gives the order, and the magnitude
-   * the position of the first difference, counted from 1.
+   * Compares a stored text with a byte range, skipping the first `equal` bytes, which are known to match. The result's
+   * sign gives the order, and its magnitude is the 1-based position of the first difference.
    */
   compare(id: number, { bytes, from, to }: Part, equal: number): number {
     const chunk = this.#chunkOf(id);

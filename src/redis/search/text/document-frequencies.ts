@@ -1,8 +1,10 @@
 /**
- * Counts the visible rows of a term or a tag. Replicas differ in their invisible rows, and scores must not.
+ * Counts the documents that contain a term or tag. Only the rows visible to the query are counted: replicas retain
+ * different obsolete rows, but must compute the same scores.
  *
- * A list with more than a 32nd of all rows gets a bitmap when it is first counted. The bitmap is about as large as the list at
- * most, and only grows, so all snapshots share it. No later count reads more than one value for each 32 rows of the index.
+ * A row list that holds more than 1/32 of all rows gets a bitmap when it is first counted. The bitmap is roughly no
+ * larger than the list, and is append-only, so all snapshots share it. A later count therefore reads at most one value
+ * per 32 rows of the index.
  */
 import { isVisible, type RowList, type VisibleRows } from '../index/visible-rows.ts';
 import type { MemoryAccount } from '../memory.ts';
@@ -26,7 +28,10 @@ export class DocumentFrequencies {
     this.#memory = memory;
   }
 
-  /** The key names the list for the life of the index. A list without a key gets no bitmap. */
+  /**
+   * Counts the visible rows of a list. `key` is the cache key of its bitmap, and must stay the same for the life of the
+   * index. Without a key, no bitmap is built.
+   */
   *of(rows: RowList, key: number | string | undefined, { visible, end, count }: Scope): Work<number> {
     const length = seek(rows, end, 0);
     if (count === end) return length;

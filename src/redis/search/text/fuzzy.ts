@@ -1,13 +1,14 @@
 /**
- * Finds the terms within a Levenshtein distance of a word, counted in characters. The dictionary is read in order, so a term shares
- * the first rows of its table with the term before it, and all terms with a prefix that is too far off are skipped at once.
+ * Finds the terms within a given Levenshtein distance of a word, counted in characters. The dictionary is scanned in
+ * sorted order, so consecutive terms reuse the distance table's rows for their common prefix. Once a prefix is too
+ * distant, all terms that start with it are skipped.
  */
 import type { Dictionary } from '../structures/dictionary.ts';
 import type { Expansion } from '../structures/expansion.ts';
 import type { Work } from '../work.ts';
 import { isAscii } from './case.ts';
 
-/** A word of more characters finds nothing, as in RediSearch. */
+/** A word with more characters than this matches nothing, as in RediSearch. */
 const LENGTH_MAX = 100;
 /** Only this many bytes of a term are compared. No term this long can match. */
 const COMPARED_BYTES_MAX = 512;
@@ -39,7 +40,10 @@ class DistanceTable {
     for (let column = 0; column <= word.length; column++) this.#cells[column] = column;
   }
 
-  /** Returns whether the term is within the distance, or a prefix of the term if no term with that prefix can be. */
+  /**
+   * Returns whether the term is within the distance. If a prefix of the term already rules out a match, returns that
+   * prefix instead.
+   */
   compare(term: string): boolean | string {
     const characters = charactersOf(term);
     const prefix = this.#prefix;

@@ -1,7 +1,8 @@
 /**
- * Where terms occur in rows. An *occurrence* is a position and the number of a text field, in 30 bits. A *posting* stands for all
- * occurrences of one term in one row. Most terms occur once in a row, and then the posting holds the occurrence itself. Otherwise
- * the posting is odd, and points into a store that has the count, the frequency and the occurrences.
+ * Records where terms occur in documents (rows). An *occurrence* packs a word position and a text field number into 30
+ * bits. A *posting* is an integer that represents all occurrences of one term in one row. Most terms occur once in a
+ * row, and the posting then holds that occurrence inline. Otherwise its low bit is set, and it points into an array
+ * that holds the count, the weighted frequency and the occurrences.
  */
 import type { MemoryAccount } from '../memory.ts';
 import { Column } from '../structures/column.ts';
@@ -10,7 +11,7 @@ import { Column } from '../structures/column.ts';
 const FIELD_BITS = 7;
 const FIELD_MASK = (1 << FIELD_BITS) - 1;
 
-/** All later words of a document share this position. */
+/** Word positions are clamped to this maximum. */
 const POSITION_MAX = 2 ** (30 - FIELD_BITS) - 1;
 
 /** The cap on term frequencies and document lengths: 24 bits, as in RediSearch. */
@@ -19,7 +20,7 @@ export const FREQUENCY_MAX = 2 ** 24 - 1;
 const FREQUENCY = 1;
 const HEADER = 2;
 
-/** A value for each text field, by its number. */
+/** An array indexed by text field number. */
 export type ByField<Value> = readonly Value[];
 
 export const occurrenceOf = (position: number, field: number): number =>
@@ -60,7 +61,7 @@ export class Occurrences {
     return isStored(posting) ? (this.#store.values[posting >>> 1] ?? 0) : 1;
   }
 
-  /** The positions ascend. */
+  /** Copies the posting's word positions, in ascending order, to `target` at offset `from`. */
   copyPositions(posting: number, target: Uint32Array, from: number): void {
     const count = this.countOf(posting);
     for (let index = 0; index < count; index++) target[from + index] = positionOf(this.#at(posting, index));
@@ -70,7 +71,7 @@ export class Occurrences {
     return isStored(posting) ? (this.#store.values[(posting >>> 1) + HEADER + index] ?? 0) : posting >>> 1;
   }
 
-  /** Each occurrence counts with the weight of its field. */
+  /** The term frequency, with each occurrence weighted by its field. */
   frequencyOf(posting: number, weights: ByField<number>): number {
     const at = posting >>> 1;
     return (isStored(posting) ? this.#store.values[at + FREQUENCY] : weights[fieldOf(at)]) ?? 0;

@@ -1,4 +1,7 @@
-/** The Snowball stemmers. The laboratory's page has no Node, and gets `build/snowball.ts` instead. */
+/**
+ * Loads the Snowball stemmers. The browser build (the laboratory page) cannot use Node modules, so it replaces this
+ * file with `build/snowball.ts`.
+ */
 // eslint-disable-next-line no-restricted-imports -- it loads pure functions
 import { createRequire } from 'node:module';
 
@@ -12,7 +15,7 @@ interface Library {
 
 const load = createRequire(import.meta.url);
 
-/** Most processes never need the library, and Node keeps it once it is loaded. */
+/** Loads the library on demand, since most processes never need it. Node caches it after the first call. */
 export function snowballOf(language: string): Snowball {
   const library = load('snowball-stemmers') as Library; // The package declares no types.
   return library.newStemmer(language);

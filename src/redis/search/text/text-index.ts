@@ -45,18 +45,18 @@ export class TextIndex {
   readonly #stemWeights: ByField<number>;
   readonly #rows: Lists;
   readonly #postings: Lists;
-  /** For each term, a bit for each field that it occurs in. Fields that are 32 apart share their bit. */
+  /** For each term, a bitmask of the fields in which it occurs. Field n uses bit n mod 32. */
   readonly #fieldBits: Column<Uint32Array>;
   readonly #lengths: Column<Uint32Array>;
   readonly #topFrequencies: Column<Uint32Array>;
 
-  /** The terms and occurrences of the row that is being added, in turn. */
+  /** The tokens of the row being added, as alternating term ids and occurrences. */
   readonly #tokens: Column<Uint32Array>;
   #tokensEnd = 0;
   #position = 0;
   /**
-   * Scratch space per term while a row is added: first twice the term's count, later its posting. All zero between
-   * rows.
+   * Scratch space per term while a row is added. It holds 2 × the term's count during tokenizing, and the term's
+   * posting afterwards. All entries are zero between rows.
    */
   readonly #pending: Column<Uint32Array>;
 
@@ -78,7 +78,7 @@ export class TextIndex {
     this.#pending = new Column(Uint32Array, memory);
   }
 
-  /** Rows ascend, and texts are in the order of the schema. */
+  /** Rows must be added in ascending order, and `texts` must be in schema order. */
   add(row: number, texts: readonly FieldText[], language: string): void {
     this.#tokensEnd = 0;
     this.#position = 0;
@@ -89,7 +89,7 @@ export class TextIndex {
     this.#topFrequencies.set(row, this.#writeTokens(row));
   }
 
-  /** The number of words, each counted with the weight of its field. */
+  /** The document length: the number of words, each weighted by its field. */
   lengthOf(row: number): number {
     return this.#lengths.values[row] ?? 0;
   }
@@ -111,7 +111,7 @@ export class TextIndex {
     return this.vocabulary.isStem(term) ? this.#stemWeights : this.#wordWeights;
   }
 
-  /** If this is false, the postings of the term need not be checked for these fields. */
+  /** Whether the term may occur in a field other than `fields`. If not, its postings need no filtering by field. */
   mayOccurOutside(term: number, fields: ByField<boolean>): boolean {
     const bits = this.#fieldBits.at(term);
     return fields.some((isWanted, field) => !isWanted && ((bits >>> field) & 1) === 1);
@@ -130,7 +130,7 @@ export class TextIndex {
     return false;
   }
 
-  /** Returns what the field adds to the row's length. */
+  /** Tokenizes a field, and returns its weighted word count. */
   #readField({ field, values }: FieldText, language: string): number {
     const number = this.fields.findIndex(({ place }) => place === field.place);
     if (number < 0) return 0;
@@ -177,7 +177,7 @@ export class TextIndex {
     this.#fieldBits.set(term, bits | (1 << fieldOf(occurrence)));
   }
 
-  /** Returns the highest frequency. */
+  /** Writes the row's postings, and returns the frequency of its most frequent term. */
   #writeTokens(row: number): number {
     const tokens = this.#tokens.values;
     let top = 0;

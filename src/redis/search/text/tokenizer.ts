@@ -1,13 +1,14 @@
 /**
- * Splits a text into words, as RediSearch does. Blanks and punctuation separate words, unless a backslash precedes them. Control
- * characters are dropped, so a line break does not separate words. A zero byte ends the text. Stop words are not known here.
+ * Splits a text into words, as RediSearch does. Blanks and punctuation separate words, unless a backslash precedes
+ * them. Control characters are dropped, so a line break does not separate words. A zero byte ends the text. Removing
+ * stop words is left to the caller.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { lowerCaseOf } from './case.ts';
 
 const SEPARATORS = ' \t,./(){}[]:;~!@#$%^&*-=+|\'`"<>?';
 
-/** The classes of bytes. A word of plain bytes needs no copy. */
+/** Byte classes, as bit flags. A word of only PLAIN bytes is already normalized, so it need not be copied. */
 const PLAIN = 0;
 const CAPITAL = 1;
 const SPECIAL = 2;
@@ -26,10 +27,10 @@ const CLASSES = Uint8Array.from({ length: 256 }, (_, byte) => {
 export const isSeparator = (byte: number): boolean => CLASSES[byte] === SEPARATOR;
 
 export class Tokenizer {
-  /** Where the present word is in the text. */
+  /** The byte range of the current word in the text. */
   from = 0;
   to = -1;
-  /** The present word in lower case, if its bytes in the text may differ from that. */
+  /** The current word, lower-cased and unescaped. Undefined if its raw bytes need no normalizing. */
   normalized: string | undefined;
   readonly #text: Buffer;
   readonly #end: number;
@@ -55,7 +56,7 @@ export class Tokenizer {
     return false;
   }
 
-  /** Goes on to the next separator, and returns the classes of the bytes before it. */
+  /** Advances to the next separator, and returns the bitwise OR of the classes of the bytes scanned. */
   #scan(): number {
     const text = this.#text;
     const end = this.#end;

@@ -1,6 +1,6 @@
 /**
- * The terms of a text index. A *term* is a word, or a stem with a plus sign before it. Stemming is slow, so each word is stemmed
- * once for each language. Stop words have ids too, which spares a second lookup for each word of a document.
+ * The terms of a text index. A *term* is a word, or a stem prefixed with `+`. Stemming is slow, so each word's stem is
+ * cached per language. Stop words have ids too, which saves a second lookup for each word of a document.
  */
 import type { MemoryAccount } from '../memory.ts';
 import { Column } from '../structures/column.ts';
@@ -47,7 +47,10 @@ export class Vocabulary {
     return this.#classified(this.dictionary.addBytes(bytes, from, to));
   }
 
-  /** Adds the words of these texts and their stems, which is most of the work of indexing them. No row changes. */
+  /**
+   * Adds the words of these texts and their stems to the vocabulary, without indexing any document. This does most of
+   * the indexing work in advance.
+   */
   *learn(texts: readonly Buffer[], language: string): Work {
     const stems = this.stemsIn(language);
     let words = 0;
@@ -79,7 +82,7 @@ export class Vocabulary {
     return stems;
   }
 
-  /** Returns the id of the stem, or that of the word if no stem is indexed with it. */
+  /** Returns the id of the word's stem, or the word's own id if it has no separate stem. */
   addStemOf(word: number, { stemmer, ids }: Stems): number {
     if (this.#kinds.values[word] !== WORD) return word;
     const known = ids.values[word] ?? 0;

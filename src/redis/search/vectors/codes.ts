@@ -1,8 +1,10 @@
 /**
- * The compressed vectors of a field, numbered from 0 and kept in pages. Each is rotated, taken relative to its page's centre, and
- * rounded to one byte for each dimension. Long vectors of an HNSW field also have their signs, as one bit for each dimension.
+ * The quantized vectors of a field, numbered from 0 and stored in pages. Each vector is rotated, has its page's centre
+ * subtracted, and is rounded to one byte per dimension. High-dimensional HNSW fields also store one sign bit per
+ * dimension.
  *
- * A page's centre is the mean of earlier vectors, so nothing is ever encoded again. The first page has the origin.
+ * A page's centre is the mean of earlier vectors, so no vector is ever re-encoded. The centre of the first page is the
+ * origin.
  */
 import { invariant } from '../../../common/invariant.ts';
 import type { VectorField } from '../definition/definition.ts';
@@ -26,12 +28,15 @@ export interface Page {
 export const STEP = 0;
 export const LENGTH = 1;
 export const ERROR = 2;
-/** For IP this is the product of the centred vector and the centre, and otherwise the square of the original length. */
+/**
+ * For the IP metric, the dot product of the centred vector and the centre. For other metrics, the squared length of the
+ * original vector.
+ */
 export const PRODUCT = 3;
 export const FIGURES = 4;
 
 export const CODE_MAX = 127;
-/** Exceeds the relative error of all arithmetic with doubles on one vector. */
+/** An upper bound on the relative rounding error of all double-precision arithmetic on one vector. */
 export const DOUBLE_ERROR = 1e-11;
 
 /** With fewer dimensions, sign bits estimate a distance too poorly. */
@@ -42,9 +47,9 @@ const OUTLIER_FACTOR = 16;
 
 export class Codes {
   readonly field: VectorField;
-  /** The dimensions after the rotation. */
+  /** The number of dimensions after padding and rotation. */
   readonly width: number;
-  /** 0 if the vectors have no bits. */
+  /** The size of one vector's sign bits, or 0 if the field stores no sign bits. */
   readonly bitBytes: number;
   readonly vectorsPerPage: number;
   readonly #memory: MemoryAccount;
@@ -71,7 +76,7 @@ export class Codes {
     const place = this.#count % this.vectorsPerPage;
     if (place === 0) this.#addPage();
     const page = this.pageOf(this.#count);
-    // The first page grows by degrees, so that a small index stays small.
+    // The first page grows gradually, so that a small index stays small.
     const capacity = this.#pages.length === 1 ? place + 1 : this.vectorsPerPage;
     page.bytes.reserve(capacity * this.width);
     page.bits.reserve(capacity * this.bitBytes);
@@ -80,7 +85,7 @@ export class Codes {
     this.#count += 1;
   }
 
-  /** Returns the figures. */
+  /** Writes a vector's bytes and sign bits into the page, and returns its STEP, LENGTH, ERROR and PRODUCT. */
   #encode(vector: Float64Array, { centre, bytes, bits }: Page, place: number): number[] {
     const square = dotOf(vector, vector);
     if (!isBounded(square, this.field)) return [0, 0, Number.isNaN(square) ? NaN : Infinity, 0];

@@ -1,11 +1,11 @@
 /**
- * Exact distances. They are rounded as RediSearch rounds them, since replies show twelve digits of a 32-bit float.
- * For long vectors RediSearch's last bits depend on its processor. There we sum doubles, and round once.
+ * Exact vector distances. Rounding follows RediSearch, since replies print a 32-bit float with twelve digits. For
+ * high-dimensional vectors, RediSearch's last bits depend on the CPU, so we sum in double precision and round once.
  */
 import type { VectorField } from '../definition/definition.ts';
 import { ELEMENT_TYPES } from './elements.ts';
 
-/** RediSearch sums the elements of shorter vectors one by one, as 32-bit floats. */
+/** Below this number of dimensions, RediSearch sums the elements sequentially, as 32-bit floats. */
 const LONG_DIMENSIONS_MIN = 16;
 
 const { fround } = Math;
@@ -16,7 +16,7 @@ export function dotOf(a: Float64Array, b: Float64Array): number {
   return sum;
 }
 
-/** Scales the vector to length 1 in place, if the metric is the cosine. A vector of zeros then has only NaN. */
+/** Scales the vector to length 1 in place, if the metric is COSINE. A zero vector becomes all NaN. */
 export function normalize(vector: Float64Array, { metric, type }: VectorField): Float64Array {
   if (metric !== 'COSINE') return vector;
   const { round } = ELEMENT_TYPES[type];
@@ -26,7 +26,7 @@ export function normalize(vector: Float64Array, { metric, type }: VectorField): 
   return vector;
 }
 
-/** Both vectors have passed `normalize`. L2 is the square of the Euclidean distance. */
+/** Both vectors must have been through `normalize`. L2 is the square of the Euclidean distance. */
 export function distanceOf(a: Float64Array, b: Float64Array, { metric, type }: VectorField): number {
   const isL2 = metric === 'L2';
   if (type === 'FLOAT64') return isL2 ? squaresOf(a, b) : 1 - dotOf(a, b);

@@ -1,14 +1,14 @@
-/** The four number types of vectors. Whatever the type, a vector is decoded to doubles, which hold each of them exactly. */
+/** The four element types of vectors. All are decoded to doubles, which represent them exactly. */
 import type { VectorField } from '../definition/definition.ts';
 
 interface ElementType {
   readonly bytes: number;
   readonly read: (view: DataView, at: number) => number;
-  /** Gives the nearest number of the type. */
+  /** Rounds to the nearest value that the type can represent. */
   readonly round: (value: number) => number;
 }
 
-/** Two views of one number, for conversions. */
+/** Two views of the same four bytes, for converting between a float and its bit pattern. */
 const FLOAT = new Float32Array(1);
 const BITS = new Uint32Array(FLOAT.buffer);
 
@@ -26,7 +26,7 @@ export const ELEMENT_TYPES: Readonly<Record<VectorField['type'], ElementType>> =
 export const vectorBytesOf = ({ type, dimensions }: VectorField): number =>
   dimensions * ELEMENT_TYPES[type].bytes;
 
-/** The blob has the length that the field asks for. */
+/** The blob must be `vectorBytesOf(field)` bytes long. */
 export function decodeVector(blob: Buffer, { type, dimensions }: VectorField): Float64Array {
   const { bytes, read } = ELEMENT_TYPES[type];
   const view = new DataView(blob.buffer, blob.byteOffset, blob.length);
@@ -49,7 +49,7 @@ function halfOf(bits: number): number {
   const sign = bits & 0x8000 ? -1 : 1;
   const size = bits & 0x7fff;
   if (size >= 0x7c00) return size === 0x7c00 ? sign * Infinity : NaN;
-  // The exponent of a float has a bias that is larger by 112.
+  // Adjust the exponent bias from float16 (15) to float32 (127).
   return sign * (size < 0x400 ? size * HALF_STEP_MIN : floatOf((size << 13) + (112 << 23)));
 }
 

@@ -1,18 +1,18 @@
 /**
- * The two loops of a vector search, in their plain form. The built programs run loops.wat in their place (build/vector-loops.ts).
- * Both forms compute with integers only, so their results are equal.
+ * The two inner loops of vector search, in plain TypeScript. The build replaces them with the WebAssembly in loops.wat
+ * (see build/vector-loops.ts). Both versions use only integers, so their results are identical.
  */
 
-/** The arguments of a loop are bounded, since WebAssembly gets them as copies in one small memory. */
+/** A page of vectors is limited in size, because it is copied into a small WebAssembly memory. */
 export const PAGE_BYTES_MAX = 384 * 1024;
 export const PAGE_VECTORS_MAX = 1024;
 
-/** The bytes of each vector are a multiple of this. */
+/** Each vector's size in bytes is a multiple of this number. */
 export const ALIGNMENT = 32;
 
 /**
- * Compares the query with the vectors at some places of a page, and writes a result for each. Each vector has as many bytes as the
- * query has elements. The places ascend, and there is at least one.
+ * Compares the query with the page's vectors at the indexes in `places`, and writes one result per vector. Each vector
+ * is `query.length` bytes long. `places` must be ascending and non-empty.
  */
 export type Loop<Query> = (query: Query, page: Uint8Array, places: Uint32Array, results: Int32Array) => void;
 

@@ -1,4 +1,5 @@
-;; The loops of loops.ts in WebAssembly. The query is at address 0, and each place is overwritten with its result.
+;; The loops of loops.ts in WebAssembly. The query is at address 0. $place to $placesEnd is an array of vector indexes
+;; within the page, and each index is overwritten with the result for that vector.
 (module
   (import "loops" "memory" (memory 1))
 

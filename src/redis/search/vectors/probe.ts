@@ -1,9 +1,11 @@
 /**
- * A query's vector, encoded for the pages around one centre. From bytes it gives bounds within which the exact distance lies
- * (protocol, Q18), and from bits an estimate.
+ * A query vector, encoded for comparison with the pages of quantized vectors that share one centre (`codes.ts`). A
+ * stored vector's byte codes give lower and upper bounds on its exact distance (protocol, Q18). Its sign bits give only
+ * an estimate.
  *
- * L2 and COSINE follow from the Euclidean distance, which rounding changes by no more than the two errors. For IP, the part of the
- * query along the centre is multiplied exactly, and the Cauchy-Schwarz inequality bounds the error of the rest.
+ * L2 and COSINE are derived from the Euclidean distance, which quantization changes by at most the sum of both vectors'
+ * quantization errors. For IP, the query's component along the centre is multiplied exactly, and the Cauchy-Schwarz
+ * inequality bounds the error of the rest.
  */
 import {
   CODE_MAX,
@@ -35,7 +37,10 @@ export interface Bounds {
 const FLOAT_ERROR = 2e-6;
 const UNDERFLOW = 1e-40;
 
-/** The share of signs in which two vectors differ estimates the angle between them. */
+/**
+ * The resolution of the cosine table. The angle between two vectors is estimated from the fraction of sign bits in
+ * which they differ.
+ */
 const ANGLES = 2048;
 const COSINES = Float64Array.from({ length: ANGLES + 1 }, (_, at) => Math.cos((Math.PI * at) / ANGLES));
 
@@ -47,7 +52,10 @@ export class Probe {
   readonly #isIp: boolean;
   /** A distance is `constant + productFactor * PRODUCT + factor * (the centred vectors' product or squared distance)`. */
   readonly #terms: { constant: number; productFactor: number; factor: number };
-  /** The error of floats is at most `fixed + perLength * (the centred vector's length)`, apart from the relative one of L2. */
+  /**
+   * The floating-point error is at most `fixed + perLength * (the centred vector's length)`. L2 also has a relative
+   * error, which `#marginOf` adds.
+   */
   readonly #slack: { fixed: number; perLength: number };
 
   constructor(
@@ -65,14 +73,14 @@ export class Probe {
     this.#codes = new Int16Array(width);
     this.#bits = new Uint8Array(bitBytes);
     if (bitBytes > 0) writeSigns(centred, this.#bits);
-    // A whole product must fit into 32 bits.
+    // Limit the size of the codes, so that the whole dot product fits into 32 bits.
     const { step, length, error } = quantize(
       centred,
       this.#codes,
       Math.min(0x7fff, Math.floor(0x7fffffff / CODE_MAX / width)),
     );
     const size = Math.sqrt(square);
-    // An unbounded query's error is infinite, or NaN if its square is.
+    // If the query's distances cannot be bounded, the error is Infinity, or NaN if the query contains NaN.
     this.#rounding = {
       step,
       length,
@@ -141,7 +149,8 @@ export class Probe {
     const own = this.#rounding;
     const { fixed, perLength } = this.#slack;
     if (this.#isIp) return fixed + error * own.length + (length + error) * (own.error + perLength);
-    // The last term covers both the relative error of floats, and the digits that the subtraction in the measure cancels.
+    // The last term covers both the relative floating-point error, and the precision lost to cancellation in
+    // `#measureOf`.
     const errors = error + own.error + FLOAT_ERROR * (length + own.length);
     return fixed + this.#terms.factor * errors * (2 * Math.sqrt(measure) + errors);
   }

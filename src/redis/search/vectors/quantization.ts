@@ -1,28 +1,32 @@
-/** Turns a vector into small integers and into bits. */
+/** Quantizes a vector to small integers and to sign bits. */
 import type { VectorField } from '../definition/definition.ts';
 import { ALIGNMENT } from './loops.ts';
 
-/** The rounded vector is its integers times `step`. */
+/** Describes a quantized (rounded) vector, whose elements are its integer codes multiplied by `step`. */
 export interface Rounding {
   readonly step: number;
-  /** The length of the rounded vector. */
+  /** The Euclidean length of the rounded vector. */
   readonly length: number;
-  /** The distance between the vector and the rounded one. */
+  /** The Euclidean distance between the original vector and the rounded vector. */
   readonly error: number;
 }
 
-/** The inverse of a step must be finite. */
+/** The smallest quantization step, which keeps `1 / step` finite. */
 const STEP_MIN = 1e-100;
 
 export const aligned = (bytes: number): number => Math.ceil(bytes / ALIGNMENT) * ALIGNMENT;
 
-/** Tells from the square of a vector's length whether its distances are safe from overflow. Only then do bounds hold. */
+/**
+ * Whether distances to a vector with this squared length are safe from overflow. The error bounds hold only if they
+ * are.
+ */
 export const isBounded = (square: number, { type }: VectorField): boolean =>
   square < (type === 'FLOAT64' ? 1e200 : 1e36);
 
 /**
- * Writes a fixed rotation of the vector: random signs, then Hadamard transforms over interleaved elements. A rotation keeps all
- * distances and evens out the elements, so that each byte and bit tells about as much as any other.
+ * Writes a fixed rotation of the vector to `target`: pseudo-random sign flips, then Hadamard transforms over
+ * interleaved elements. The rotation preserves distances and evens out the elements, so that each quantized byte or bit
+ * carries about the same information.
  */
 export function rotate(vector: Float64Array, target: Float64Array): Float64Array {
   const width = target.length;

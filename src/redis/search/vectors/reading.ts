@@ -18,7 +18,7 @@ import type { JsonDocument, SearchDocument } from '../document.ts';
 import { decodeVector, ELEMENT_TYPES, vectorBytesOf } from './elements.ts';
 import { pathOf } from '../paths.ts';
 
-/** The elements of all vectors that a document has in one field, one vector behind the other. A JSON null gives none. */
+/** All vectors that a document has in one field, concatenated. A JSON null contributes no vector. */
 export type Vectors = Float64Array;
 
 const NOT_A_VECTOR = 'Invalid JSON type: a VECTOR field needs an array of numbers';
@@ -51,7 +51,7 @@ export class VectorReader {
     const first = childAt(node, 0);
     if (first === undefined) return 'Empty array for vector field on JSON document';
     if (!isArray(first)) return this.#vectorsOf((visit) => visit(node));
-    // Only a path that can find several values gives a document several vectors.
+    // An array of vectors is accepted only if the path can match several values, as a wildcard can.
     return isStatic(path) ? NOT_A_VECTOR : this.#vectorsOf((visit) => everyChild(node, visit));
   }
 

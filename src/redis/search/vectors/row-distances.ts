@@ -1,4 +1,6 @@
-/** A query's list of ascending rows, each with its distance or with a lower bound of it. */
+/**
+ * The candidates of a vector query: rows in ascending order, each with its distance or a lower bound on that distance.
+ */
 import type { RowList } from '../index/visible-rows.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';
 
@@ -7,7 +9,7 @@ export interface Distances {
   readonly distances: Float64Array;
 }
 
-/** Calls `visit` for the ranges of indexes below `length`, with a pause between them. */
+/** Splits [0, length) into batches and calls `visit` for each, yielding between batches. */
 export function* inSteps(length: number, visit: (from: number, to: number) => void): Work {
   for (let from = 0; from < length; from += ROWS_PER_STEP) {
     if (from > 0) yield;
@@ -32,7 +34,10 @@ export function* retain(
   return { rows: rows.subarray(0, length), distances: distances.subarray(0, length) };
 }
 
-/** Keeps `count` rows, given the distance of the last of them. Ties go to the older rows, and NaN counts as infinite. */
+/**
+ * Keeps the `count` nearest rows. `last` is the distance of the farthest row to keep. Ties go to the older rows, and
+ * NaN counts as infinite.
+ */
 export function* retainNearest(all: Distances, count: number, last: number): Work<Distances> {
   let ties = count;
   yield* inSteps(all.rows.length, (from, to) => {

@@ -1,4 +1,7 @@
-/** One pass over compressed vectors, a page in each step. The scan finds the rows that may lie within a threshold. */
+/**
+ * Scans quantized vectors for the rows whose distance may be within a threshold. The scan yields after each page of
+ * vectors.
+ */
 import type { MemoryAccount } from '../memory.ts';
 import { Column } from '../structures/column.ts';
 import type { Work } from '../work.ts';
@@ -17,7 +20,10 @@ export interface ScanTask {
   readonly memory: MemoryAccount;
 }
 
-/** The ids of the vectors ascend. The result has the lower bound of each row's distance. */
+/**
+ * Scans the vectors with these ids, which must be ascending. Returns the candidate rows, each with a lower bound on its
+ * distance.
+ */
 export function* scan(
   task: ScanTask,
   ids: Uint32Array,
@@ -37,7 +43,7 @@ export function* scan(
     const page = codes.pageOf(id);
     const places = placesOf(ids, at, codes.vectorsPerPage, room);
     if (probe?.centre !== page.centre) probe = new Probe(rotated, square, page.centre, codes);
-    // The first page is not centred, so its signs may tell nothing.
+    // The first page's vectors are not mean-centred, so their sign bits may be uninformative.
     if (by === 'bytes' || id < codes.vectorsPerPage) probe.boundByBytes(page, places, bounds);
     else probe.estimateByBits(page, places, bounds);
     candidates.add(ids.subarray(at, at + places.length), bounds);
@@ -47,7 +53,9 @@ export function* scan(
   return yield* retain(candidates.finish(), (lower) => lower <= threshold.value);
 }
 
-/** The places of the vectors from `from` on that share a page. */
+/**
+ * Takes the run of ids, starting at `ids[from]`, that lie in the same page, and returns their indexes within that page.
+ */
 function placesOf(ids: Uint32Array, from: number, vectorsPerPage: number, room: Uint32Array): Uint32Array {
   const first = ids[from] ?? 0;
   const start = first - (first % vectorsPerPage);
@@ -60,7 +68,10 @@ function placesOf(ids: Uint32Array, from: number, vectorsPerPage: number, room: 
   return room.subarray(0, length);
 }
 
-/** A row is as near as the nearest of its vectors, and lowers the threshold only once, when the next row begins. */
+/**
+ * Collects candidate rows. A row's distance is that of its nearest vector. So each row is offered to the threshold only
+ * once, after all its vectors have been seen.
+ */
 class Candidates {
   readonly #rowsOfVectors: Uint32Array;
   readonly #threshold: Threshold;

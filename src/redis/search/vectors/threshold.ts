@@ -1,4 +1,4 @@
-/** The distance beyond which a row cannot be a result. */
+/** The cut-off of a vector search: the distance beyond which a row cannot be a result. */
 import type { MemoryAccount } from '../memory.ts';
 
 export interface Threshold {

@@ -1,7 +1,7 @@
 /**
- * The index of one vector field. There is no graph: a search scans compressed vectors, and computes from the documents each
- * distance that could count (protocol, Q18). Results are therefore exact, except where bits choose the rows of a large HNSW
- * search first (Q19).
+ * The index of one vector field. No HNSW graph is built: a search scans quantized vectors, and then computes exact
+ * distances from the documents for all rows that might be results (protocol, Q18). Results are therefore exact, except
+ * in large searches on HNSW fields, which first preselect candidates by their sign bits (Q19).
  */
 import { invariant } from '../../../common/invariant.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -60,7 +60,7 @@ export class VectorIndex {
     return this.#reader.read(document);
   }
 
-  /** Rows ascend. The vectors may be overwritten. */
+  /** Rows must be added in ascending order. `vectors` may be modified in place. */
   add(row: number, vectors: Vectors): void {
     const checksum = checksumOf(vectors);
     this.#forEachNormalized(vectors, (vector) => {
@@ -89,7 +89,7 @@ export class VectorIndex {
 
   *inRange(query: VectorRange, among: RowList | undefined, snapshot: VectorScope): Work<Distances> {
     const task = this.#taskOf(query.vector, snapshot);
-    // The radius is rounded like the distances, so that a distance from a reply includes its own row.
+    // Round the radius like the distances, so that using a returned distance as the radius matches that document.
     const radius = fixedThreshold(this.#field.type === 'FLOAT64' ? query.radius : Math.fround(query.radius));
     const candidates = yield* scan(task, yield* idsOf(task.rows, among, snapshot), 'bytes', radius);
     yield* this.#measure(candidates, task, radius, snapshot);
@@ -102,8 +102,9 @@ export class VectorIndex {
   }
 
   /**
-   * Replaces lower bounds by exact distances, from the smallest on, until the others are beyond the threshold.
-   * Rows that agree in their checksum and in all 64 bits of their bound are copies, of which one is read.
+   * Replaces lower bounds with exact distances, smallest bound first, until the remaining bounds exceed the threshold.
+   * Rows with the same checksum and exactly the same bound are treated as duplicates, and only one of their documents
+   * is read.
    */
   *#measure(
     { rows, distances }: Distances,
@@ -157,7 +158,10 @@ function chosenCountOf({ count, efRuntime }: Nearest, vectors: number): number {
   return Math.ceil(Math.max(vectors * SHARE_FOR_TEN * Math.sqrt(asked / 10), asked * CHOSEN_PER_RESULT_MIN));
 }
 
-/** The ids of the vectors of some rows, or of all visible ones. `rows` has the row of each vector. */
+/**
+ * The vector ids of the rows in `among`, or of all visible rows if `among` is undefined. `rows` maps each vector id to
+ * its row.
+ */
 function* idsOf(
   rows: Uint32Array,
   among: RowList | undefined,

@@ -1,4 +1,4 @@
-/** The reducers that keep values of their results. */
+/** The GROUPBY reducers that retain input values: COUNT_DISTINCT, TOLIST, RANDOM_SAMPLE, QUANTILE and FIRST_VALUE. */
 import { below } from '../../../../common/util/prng.ts';
 import { compareValues, NULL, numberOf, type Value, weightOf } from '../../expressions/value.ts';
 import { sortedPlaces } from '../../results/sorting.ts';
@@ -24,7 +24,7 @@ class GroupLists<Element extends Value> {
     return this.all[group] ?? [];
   }
 
-  /** Appends the value, or replaces the one at a place. */
+  /** Appends `value` to the group's list, or replaces the element at index `at`. */
   put(group: number, value: Element, at = this.of(group).length): void {
     const { memory, budget } = this.#resources;
     const weight = weightOf(value);
@@ -129,7 +129,7 @@ export function firstValue(slot: number, resources: Resources): Reducer {
   };
 }
 
-/** The sign is -1 for a descending order. A result without a key comes last in both orders. */
+/** FIRST_VALUE … BY. `sign` is -1 for descending order. A result without a sort key comes last in both directions. */
 export function firstValueBy(slot: number, keySlot: number, sign: 1 | -1, resources: Resources): Reducer {
   const firsts = new GroupLists(resources);
   const isBefore = (a: Value, b: Value): boolean =>

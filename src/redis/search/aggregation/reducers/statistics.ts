@@ -1,4 +1,4 @@
-/** The reducers that keep a few numbers for each group. A group without any number gives 0. */
+/** The GROUPBY reducers that keep only a few numbers per group. A group with no numeric input reduces to 0. */
 import { numberOf } from '../../expressions/value.ts';
 import { Column } from '../../structures/column.ts';
 import type { Resources } from '../stage.ts';
@@ -27,7 +27,7 @@ export function sum(slot: number, resources: Resources): Reducer {
   };
 }
 
-/** As in RediSearch 2.10, a result without a number counts as 0. */
+/** As in RediSearch 2.10, a missing or non-numeric value counts as 0. */
 export function average(slot: number, resources: Resources): Reducer {
   const sums = newColumn(resources);
   const counts = newColumn(resources);

@@ -1,4 +1,6 @@
-/** The reducers by their names, with their arguments. As in RediSearch, most allow more arguments than they use. */
+/**
+ * Looks up a GROUPBY reducer by name, and parses its arguments. As in RediSearch, most reducers ignore extra arguments.
+ */
 import { bytesOfText } from '../../../../common/util/short-copy.ts';
 import { searchError, unsupported } from '../../errors.ts';
 import { Arguments } from '../../results/arguments.ts';
@@ -13,7 +15,7 @@ const SAMPLE_SIZE_MAX = 1000;
 interface Call {
   readonly name: string;
   readonly args: Arguments;
-  /** Takes the name of a property from the arguments. */
+  /** Consumes a property name from the arguments, and returns that property's index in a result's values. */
   readonly readSlot: () => number;
 }
 
@@ -41,7 +43,7 @@ const READERS: ReadonlyMap<string, Reader> = new Map([
   ['QUANTILE', readQuantile],
   ['FIRST_VALUE', readFirstValue],
   ['RANDOM_SAMPLE', readRandomSample],
-  // The shards of a RediSearch cluster use these among themselves.
+  // These two reducers are internal to the shards of a RediSearch cluster.
   ['HLL', refused],
   ['HLL_SUM', refused],
 ]);
@@ -75,7 +77,7 @@ function readQuantile({ name, args, readSlot }: Call, resources: Resources): Red
   const slot = readSlot();
   const share = args.double(name);
   if (share < 0 || share > 1) throw searchError('Percentage must be between 0.0 and 1.0');
-  // An exact quantile meets every resolution.
+  // The resolution is validated but unused, because the quantile is computed exactly.
   const resolution = args.remaining > 0 ? args.integer('<resolution>') : 1;
   if (resolution < 1 || resolution > SAMPLE_SIZE_MAX) throw searchError('Invalid resolution');
   if (args.remaining > 0) throw args.unknown(name);

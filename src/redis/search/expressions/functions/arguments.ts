@@ -1,9 +1,15 @@
-/** The checks of the arguments of functions. RediSearch makes them for each result, so a query without results passes. */
+/**
+ * Validates the arguments of expression functions. As in RediSearch, the checks run per result row, so a query with no
+ * results never fails them.
+ */
 import type { Budget } from '../budget.ts';
 import { EvaluationError } from '../evaluation-error.ts';
 import { NULL, type Value } from '../value.ts';
 
-/** No argument is a `MultiValue`. The budget has counted the arguments, which also covers a result of their size. */
+/**
+ * A built-in function. Its arguments are never `MultiValue`s, and are already charged to the budget. That charge also
+ * covers a return value of the same size.
+ */
 export type Builtin = (args: readonly Value[], budget: Budget) => Value;
 
 export function checkCount(name: string, args: readonly Value[], min: number, max = min): void {
@@ -28,7 +34,7 @@ export function integerAt(name: string, args: readonly Value[], at: number): num
   return Math.trunc(value) || 0;
 }
 
-/** RediSearch's numbers for the types. */
+/** The type codes that RediSearch prints in its error messages. */
 const TYPE_CODES: Readonly<Record<string, number>> = { number: 1, string: 3, symbol: 4, object: 6 };
 
 const wrongType = (name: string, value: Value | undefined, at: number, check: string): EvaluationError =>

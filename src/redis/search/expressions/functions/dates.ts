@@ -1,4 +1,4 @@
-/** The functions on times, which are seconds since 1970 in UTC. A value that is no time gives NULL. */
+/** The date functions of expressions. Times are Unix timestamps in seconds, in UTC. An invalid time gives NULL. */
 import { type Budget, OPERATION_BYTES } from '../budget.ts';
 import { DAY_SECONDS, daysOf, type Time, timeOf } from '../time/calendar.ts';
 import { formatTime } from '../time/formatting.ts';
@@ -33,7 +33,7 @@ export const DATE_FUNCTIONS: Readonly<Record<string, Builtin>> = {
   parsetime,
 };
 
-/** The cost of each byte of a format. */
+/** The amount charged to the query's budget for each byte of a format string. */
 const FORMAT_BYTES = 8 * OPERATION_BYTES;
 
 function timefmt(args: readonly Value[], budget: Budget): Value {

@@ -1,4 +1,4 @@
-/** The functions on numbers and on places. */
+/** The numeric and geographic functions of expressions. */
 import type { Point } from '../../../types/geo/geohash.ts';
 import { distanceOf } from '../../../types/geo/shapes.ts';
 import { EvaluationError } from '../evaluation-error.ts';
@@ -44,7 +44,7 @@ function geodistance(args: readonly Value[]): number {
   return from && to ? Math.round(distanceOf(from, to) * 100) / 100 : NaN;
 }
 
-/** A point is two numbers, or one string with both. */
+/** Removes a point from the front of `args`: either two numbers, or one "longitude,latitude" string. */
 function takePoint(args: Value[]): Point | undefined {
   const first = args.shift();
   if (numberOf(first) !== undefined) return pointAt(first, args.shift());

@@ -1,4 +1,7 @@
-/** The functions on strings. As in RediSearch they count bytes, and know the case of ASCII letters only. */
+/**
+ * The string functions of expressions. As in RediSearch, lengths and offsets are in bytes, and case conversion affects
+ * only ASCII letters.
+ */
 import { noteProgress } from '../../../../common/progress.ts';
 import { type Budget, OPERATION_BYTES } from '../budget.ts';
 import { EvaluationError } from '../evaluation-error.ts';
@@ -60,7 +63,10 @@ function partOf(text: string, from: number, to: number): string {
   return part.length < SHARED_LENGTH_MIN ? part : Buffer.from(part, 'latin1').toString('latin1');
 }
 
-/** Occurrences may overlap. This is the algorithm of Knuth, Morris and Pratt, since `indexOf` can take part × text. */
+/**
+ * Counts occurrences, including overlapping ones. Uses Knuth-Morris-Pratt, since `indexOf` can take O(part.length ×
+ * text.length) time.
+ */
 function occurrencesOf(text: string, part: string, budget: Budget): number {
   if (part === '') return text.length + 1;
   budget.spend(part.length * Uint32Array.BYTES_PER_ELEMENT);
@@ -125,7 +131,7 @@ function split(args: readonly Value[], budget: Budget): Value {
   return parts;
 }
 
-/** The parts have no padding at their ends, and none is empty. */
+/** Splits the text at the separators, trims padding from each part, and drops empty parts. */
 function partsOf(text: string, separators: ReadonlySet<string>, padding: ReadonlySet<string>): string[] {
   const parts: string[] = [];
   let from: number | undefined;

@@ -14,6 +14,6 @@ export const FUNCTIONS: ReadonlyMap<string, Builtin> = new Map(
   Object.entries({ exists, ...NUMBER_FUNCTIONS, ...STRING_FUNCTIONS, ...DATE_FUNCTIONS }),
 );
 
-/** `case` and `matched_terms` need more than the values of their arguments, so they are part of the evaluation. */
+/** `case` and `matched_terms` need more than their argument values, so `../evaluation.ts` implements them itself. */
 export const isFunction = (name: string): boolean =>
   FUNCTIONS.has(name) || name === 'case' || name === 'matched_terms';

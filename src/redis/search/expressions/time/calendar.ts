@@ -26,7 +26,7 @@ export const WEEKDAYS: readonly string[] = 'Sunday Monday Tuesday Wednesday Thur
 export const MONTHS: readonly string[] =
   'January February March April May June July August September October November December'.split(' ');
 
-/** The conversions that stand for several others. */
+/** The `strftime` specifiers that are shorthand for another format string. */
 export const COMPOSITES: Readonly<Record<string, string>> = {
   c: '%a %b %e %H:%M:%S %Y',
   D: '%m/%d/%y',
@@ -41,7 +41,7 @@ export const COMPOSITES: Readonly<Record<string, string>> = {
   X: '%H:%M:%S',
 };
 
-/** From the first of March of the year 0 until 1970. */
+/** The number of days from 1 March of year 0 to 1 January 1970. */
 const EPOCH_DAYS = 719_468;
 
 export const modulo = (value: number, divisor: number): number => ((value % divisor) + divisor) % divisor;

@@ -1,7 +1,7 @@
 /** C's `strftime`, with the flags and widths of glibc. */
 import { COMPOSITES, DAY_SECONDS, modulo, MONTHS, type Time, timeOf, WEEKDAYS } from './calendar.ts';
 
-/** RediSearch has no room for a longer text. */
+/** The maximum output length, as in RediSearch. */
 const TEXT_BYTES_MAX = 1023;
 
 const daysSinceMonday = ({ weekday }: Time): number => (weekday + 6) % 7;
@@ -50,7 +50,7 @@ const WORDS: Readonly<Record<string, (time: Time) => string | undefined>> = {
 
 const PADDINGS: Readonly<Record<string, string>> = { '0': '0', _: ' ', '-': ' ' };
 
-/** Undefined if the text is empty or too long. An unknown conversion stays as it is. */
+/** Returns undefined if the output is empty or too long. An unknown specifier is copied unchanged. */
 export function formatTime(time: Time, format: string): string | undefined {
   if (format.length > TEXT_BYTES_MAX) return undefined;
   const text = format.replace(

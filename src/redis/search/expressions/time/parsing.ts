@@ -1,8 +1,10 @@
-/** C's `strptime`, followed by `timegm`. As there, a time zone is read but not applied, and text behind the time is allowed. */
+/**
+ * C's `strptime`, followed by `timegm`. As in C, a time zone is parsed but not applied, and trailing text is allowed.
+ */
 import { noteProgress } from '../../../../common/progress.ts';
 import { COMPOSITES, DAY_SECONDS, daysOf, modulo, MONTHS, timeOf, weekdayOf, WEEKDAYS } from './calendar.ts';
 
-/** What has been read, under the letter of its conversion. Months count from 1, and `p` is 1 after noon. */
+/** The values parsed so far, keyed by specifier letter. Months count from 1, and `p` is 1 for PM. */
 type Parts = Partial<
   Record<
     'C' | 'd' | 'g' | 'H' | 'I' | 'j' | 'm' | 'M' | 'p' | 'S' | 'U' | 'V' | 'w' | 'W' | 'y' | 'Y',
@@ -15,7 +17,7 @@ interface Reading {
   parts: Parts;
 }
 
-/** Returns whether the text fits. */
+/** Parses the input for one specifier, and returns whether the input matched. */
 type Conversion = (reading: Reading) => boolean;
 
 const SPACES = /^[ \t-\r]*/;
@@ -132,7 +134,7 @@ function yearIn({ C, y, Y = 1900 }: Parts): number {
   return y === undefined ? Y : y + (y < 69 ? 2000 : 1900);
 }
 
-/** A date without a day has the day 0, which is the last of the month before. */
+/** The parsed date as days since 1970. A missing day of the month counts as 0, the last day of the previous month. */
 function daysIn({ m = 1, d, j, U, W, w }: Parts, year: number): number {
   if (d !== undefined) return daysOf(year, m - 1, d);
   if (j !== undefined) return daysOf(year, 0, j);
