@@ -11,7 +11,10 @@ import { noteProgress } from '../../common/progress.ts';
 /** The limit on the total size of the matching values. As in any scan, each value is copied when it is read. */
 const BYTES_MAX = 32 << 20;
 
-/** All records of database 0 that the pattern may match, as the only part of a scan. Undefined if the table must be scanned. */
+/**
+ * All records of database 0 that the pattern may match, returned as a scan result with no continuation. Undefined if
+ * the caller must scan the table instead.
+ */
 export function indexedPartOf(
   store: TableStore,
   table: Table,

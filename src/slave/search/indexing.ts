@@ -1,5 +1,5 @@
 /**
- * Creates the search indexes of a member's table, and updates them in each tick. Only single-partition clusters have
+ * Creates the search indexes of a replica's table, and updates them in each tick. Only single-partition clusters have
  * indexes.
  */
 import { scriptTimeLimitMsFor } from '../../common/busy.ts';
@@ -25,7 +25,10 @@ export const searchStateOf = (state: State): SearchState =>
     sliceSteps: state.host.limits.search.sliceSteps,
   }));
 
-/** The replica to index, if any. Learners are not indexed, since their tables may still lack a document's pages. */
+/**
+ * The replica to index, if any. A learner (a replica still being copied) is not indexed, since it may hold only part of
+ * a large document.
+ */
 export function indexedReplicaOf({ replicas }: State): Replica | undefined {
   const replica = replicas[0];
   if (replica?.table.hasCatalog !== true || replica.table.isDamaged) return undefined;

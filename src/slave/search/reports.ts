@@ -1,4 +1,4 @@
-/** What a slave tells operators about its search indexes. */
+/** Builds a slave's status reports on its search indexes. */
 import type { IndexReport } from '../../common/index-report.ts';
 import { type Indexes, OVER_LIMIT } from '../../redis/search/index/indexes.ts';
 import type { SearchIndex } from '../../redis/search/index/search-index.ts';

@@ -36,8 +36,8 @@ export class SlaveSearchHost implements SearchHost {
   }
 
   /**
-   * Whether this evaluation's reply may be discarded, because `readHere` may answer `later`. Also true at a follower,
-   * which may lag and so never answers a step of a search.
+   * Whether the reply may be discarded and the read evaluated again (`readHere` returns `later`). Also true on a
+   * follower, which may lag behind and so never serves a search that runs in steps.
    */
   isTentative({ lapsedAt }: WriteSet): boolean {
     const { host, move } = this.#slave;

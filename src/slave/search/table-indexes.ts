@@ -1,6 +1,6 @@
 /**
- * Ties the search indexes to a table. They are rebuilt from the catalog after a wipe or flush, which creates a new
- * table, and after a SWAPDB that replaces database 0 (protocol, Q7).
+ * Connects the search indexes to a table. The indexes are rebuilt from the catalog (their stored definitions) after a
+ * wipe or flush, which creates a new table, and after a SWAPDB that replaces database 0 (protocol, Q7).
  */
 import { INDEXES, type Key } from '../../common/ids.ts';
 import type { Indexes } from '../../redis/search/index/indexes.ts';
@@ -11,9 +11,9 @@ import { NEVER } from '../../redis/keyspace/time.ts';
 
 export interface TableIndexes {
   readonly indexes: Indexes;
-  /** A copy of all committed records of the catalog, since each search reads some. */
+  /** A cache of all committed catalog records, since every search reads the catalog. */
   readonly catalog: Map<Key, Entry>;
-  /** The number under which database 0 was stored when the indexes were created. */
+  /** The physical number of logical database 0 (SWAPDB changes it) when the indexes were created. */
   readonly database: number;
   /** The indexes whose creation or change is not committed yet (`SearchState.created`). */
   readonly created: Set<string>;
