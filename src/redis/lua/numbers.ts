@@ -75,7 +75,7 @@ export function doubleText(value: number): string {
 }
 
 const NUMERAL =
-  /^[ \t-\r]*([-+]?)(?:0[xX]([0-9a-fA-F]*)(?:\.([0-9a-fA-F]*))?(?:[pP]([-+]?\d+))?|((?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?)|(inf(?:inity)?)|nan)[ \t-\r]*(?:\0|$)/i;
+  /^[ \t-\r]*([-+]?)(?:0[xX]([0-9a-fA-F]*)(?:\.([0-9a-fA-F]*))?(?:[pP]([-+]?\d+))?|((?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?)|(inf(?:inity)?)|nan)[ \t-\r]*(?:\0|$)/i;
 
 /**
  * The maximum length of a numeral. No number needs more, and a longer text would only keep the regular expression busy.

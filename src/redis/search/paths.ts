@@ -17,7 +17,7 @@ const longPaths = new Map<string, Path | Failure>();
 
 export function checkPathLength(text: string): void {
   if (text.length > PATH_BYTES_MAX)
-    throw searchError(`LIMIT a JSON path of search has at most ${PATH_BYTES_MAX} bytes`);
+    throw searchError(`LIMIT a JSON path in an index or query has at most ${PATH_BYTES_MAX} bytes`);
 }
 
 /** Returns undefined if the path is malformed. @throws Refusal if it is too long. */

@@ -60,6 +60,23 @@ describe('a search', () => {
       expect([slave.client().say(`FT.${query}`), slave.state.search.jobs.size]).to.deep.equal([[], 1]);
     });
 
+  it('gives no reply that a gateway would reject', () => {
+    const slave = indexed(1, { sliceSteps: Infinity });
+    const name = 'a'.repeat(70_000);
+    const nesting = ' GROUPBY 0 REDUCE RANDOM_SAMPLE 2 @n 1 AS n'.repeat(160);
+    expect(slave.say(`FT.AGGREGATE i *${nesting}`)[0]).to.match(/^-LIMIT .*GROUPBY/);
+    expect(slave.say(`FT.CREATE j SCHEMA ${name} TAG`, 'FT.INFO j')[1]).to.include(` ${name} `);
+  });
+
+  it('is charged for a large hash before it lists the fields', () => {
+    const slave = indexed(1, { sliceSteps: Infinity });
+    slave.write(`HSET d:0 ${Array.from({ length: 2_000 }, (_, n) => `f${n} 1`).join(' ')}`);
+    slave.state.search.pool.bytesMax = 1_000_000;
+    expect(slave.say('FT.SEARCH i *', 'FT.SEARCH i * RETURN 1 n').join()).to.match(
+      /^-LIMIT .*memory.*,\*3 :1 d:0/,
+    );
+  });
+
   it('leaves nothing behind when its client has gone', () => {
     const slave = indexed(200);
     const { jobs, pool } = slave.state.search;

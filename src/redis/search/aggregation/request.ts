@@ -64,6 +64,9 @@ export const SORTED_COUNT_PRESET = 10;
 const CURSOR_COUNT_PRESET = 1000;
 const SORT_KEYS_MAX = 8;
 
+/** Each GROUPBY can nest the reply one level deeper, and a gateway rejects a reply that is nested too deeply. */
+const GROUPINGS_MAX = 16;
+
 /**
  * The maximum number of arguments of all steps together. A query cannot pause while it builds its pipeline, or while
  * one result passes through the pipeline.
@@ -98,6 +101,8 @@ function readSteps(args: Arguments, plan: Plan, options: QueryOptions, settings:
     if (stepArguments > STEP_ARGUMENTS_MAX)
       throw searchError(`LIMIT the steps of FT.AGGREGATE have at most ${STEP_ARGUMENTS_MAX} arguments`);
   }
+  if (plan.steps.filter(({ kind }) => kind === 'group').length > GROUPINGS_MAX)
+    throw searchError(`LIMIT FT.AGGREGATE has at most ${GROUPINGS_MAX} GROUPBY steps`);
   checkExpressionBytes(
     plan.steps.reduce((sum, step) => sum + ('expression' in step ? step.expression.length : 0), 0),
   );

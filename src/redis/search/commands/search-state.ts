@@ -11,7 +11,7 @@ const QUERY_BYTES_MAX = 2 ** 30;
 const TOO_MUCH = new Refusal(
   fault(
     'LIMIT',
-    'all queries and cursors together take at most 1 GiB (less on a server with under 4 GiB of memory)',
+    'queries and cursors have reached their shared memory limit of 1 GiB (less on a server with under 4 GiB of memory)',
   ),
 );
 

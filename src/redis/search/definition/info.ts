@@ -171,8 +171,10 @@ const mapOf = (entries: Entries): Reply =>
 
 const bulkOf = (text: string): Reply => Buffer.from(text, 'latin1');
 
-/** Replies with a simple string, as RediSearch does, or with a bulk string if the text is not printable ASCII. */
+const SIMPLE_LENGTH_MAX = 1_024;
+
+/** Replies with a simple string, as RediSearch does, or with a bulk string if the text is long or not printable ASCII. */
 export function textOf(text: string | undefined): Reply {
   if (text === undefined) return undefined;
-  return /[^ -~]/.test(text) ? bulkOf(text) : new Simple(text);
+  return text.length > SIMPLE_LENGTH_MAX || /[^ -~]/.test(text) ? bulkOf(text) : new Simple(text);
 }

@@ -21,13 +21,15 @@ const LOADING_BYTES = 1024;
 
 export class Budget {
   readonly #memory: MemoryAccount | undefined;
+  readonly #resultMibMax: number;
   #stepBytes = 0;
   #resultBytes = 0;
   /** The peak memory of any result so far. The next result reuses this reservation. */
   #takenBytes = 0;
 
-  constructor(memory: MemoryAccount | undefined) {
+  constructor(memory: MemoryAccount | undefined, resultMibMax = RESULT_MIB_MAX) {
     this.#memory = memory;
+    this.#resultMibMax = resultMibMax;
   }
 
   /**
@@ -41,8 +43,8 @@ export class Budget {
   }
 
   #take(): void {
-    if (this.#resultBytes > RESULT_MIB_MAX * 2 ** 20)
-      throw searchError(`LIMIT one result reads and builds at most ${RESULT_MIB_MAX} MiB`);
+    if (this.#resultBytes > this.#resultMibMax * 2 ** 20)
+      throw searchError(`LIMIT computing one result may read and allocate at most ${this.#resultMibMax} MiB`);
     this.#memory?.take(this.#resultBytes - this.#takenBytes);
     this.#takenBytes = this.#resultBytes;
   }

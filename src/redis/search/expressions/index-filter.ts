@@ -8,6 +8,9 @@ import { evaluatorOf } from './evaluation.ts';
 import { parseExpression } from './parser.ts';
 import { isTrue, type Value } from './value.ts';
 
+/** A filter runs at every replica after each write of a document, so it may do far less than a query. */
+const FILTER_MIB_MAX = 16;
+
 interface Candidate {
   readonly key: string;
   readonly document: SearchDocument;
@@ -22,7 +25,7 @@ export function filterOf(
   definition: Definition,
 ): ((key: string, document: SearchDocument) => boolean) | undefined {
   if (definition.filter === undefined) return undefined;
-  const budget = new Budget(undefined);
+  const budget = new Budget(undefined, FILTER_MIB_MAX);
   const evaluate = evaluatorOf<Candidate>(parseExpression(definition.filter), {
     budget,
     readerOf: (name) => readerOf(name, definition, budget),

@@ -86,7 +86,7 @@ class Parser {
   #nested(level: number): Expression {
     this.#depth += 1;
     if (this.#depth > EXPRESSION_DEPTH_MAX)
-      throw searchError(`LIMIT an expression has at most ${EXPRESSION_DEPTH_MAX} levels`);
+      throw searchError(`LIMIT an expression may be nested at most ${EXPRESSION_DEPTH_MAX} levels deep`);
     const expression = this.#chain(level);
     this.#depth -= 1;
     return expression;

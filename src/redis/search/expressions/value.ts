@@ -45,16 +45,10 @@ export function numberOf(value: Value | undefined): number | undefined {
   return typeof value === 'string' ? parseNumber(value) : undefined;
 }
 
-/**
- * Longer strings are not parsed as numbers, because `numberIn` takes quadratic time on a long run of digits followed by
- * a non-digit.
- */
-const NUMERAL_BYTES_MAX = 128;
-
 /** Reads like C's `strtod`, for which the empty string is 0. */
 function parseNumber(text: string): number | undefined {
   if (text === '') return 0;
-  if (text.length > NUMERAL_BYTES_MAX || text.charCodeAt(text.length - 1) <= 32) return undefined;
+  if (text.charCodeAt(text.length - 1) <= 32) return undefined;
   const number = numberIn(text);
   const isOverflow = (number === Infinity || number === -Infinity) && /\d/.test(text);
   return isOverflow ? undefined : number;

@@ -135,7 +135,7 @@ export class FieldIndexes {
    */
   add(row: number, document: SearchDocument): IndexingFailure | undefined {
     const draft = this.#draftOf(row, document);
-    const failure = this.#read(draft);
+    const failure = this.#read(draft, document);
     if (failure !== undefined) return failure;
     if (this.#isEmpty) this.#memory.take(this.#readers.length * FIELD_BYTES);
     this.#isEmpty = false;
@@ -233,7 +233,7 @@ export class FieldIndexes {
     return index;
   }
 
-  #read(draft: Draft): IndexingFailure | undefined {
+  #read(draft: Draft, unmetered: SearchDocument): IndexingFailure | undefined {
     let current: Field | undefined;
     try {
       this.#readLanguageAndScore(draft);
@@ -242,7 +242,7 @@ export class FieldIndexes {
         const message = this.#readField(draft, field, reader);
         if (message !== undefined) return { field, message };
         if (draft.bytes > DOCUMENT_MIB_MAX << 20) return { field, message: TOO_LARGE };
-        if (field.flags.has('INDEXMISSING') && !reader.isIn(draft.document))
+        if (field.flags.has('INDEXMISSING') && !reader.isIn(unmetered))
           draft.additions.push(() => this.#missing.push(field.place, draft.row));
       }
       return undefined;

@@ -56,7 +56,8 @@ export class TagIndex {
     { kind, text }: Pattern,
     snapshot: Scope & Pick<VisibleRows, 'settings'>,
   ): Work<{ lists: RowList[]; isCut: boolean }> {
-    const pattern = { kind, text: this.#isCaseSensitive ? text : lowerCaseOf(text) };
+    const cut = kind === 'term' ? text.slice(0, TAG_BYTES_MAX) : text;
+    const pattern = { kind, text: this.#isCaseSensitive ? cut : lowerCaseOf(cut) };
     const isWanted = (id: number): boolean => hasVisibleRow(this.#rows.of(id), snapshot);
     const { ids, isCut } = yield* expand(this.#tags, pattern, snapshot.settings, isWanted);
     snapshot.memory.take(ids.length * VIEW_BYTES);

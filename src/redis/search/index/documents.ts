@@ -25,11 +25,17 @@ export const entryAt = (name: Key, view: ReadView): Entry | undefined =>
 export const isOfKeyType = (entry: Entry | undefined, { keyType }: Definition): entry is Entry =>
   isOfType(entry, keyType === 'HASH' ? hashType : jsonType);
 
+/** Charges the memory for listing all fields of a hash. @throws Refusal if there is not enough. */
+type Reserve = (bytes: number) => void;
+
+/** The heap memory that one field of a hash takes on its way into a reply. */
+const FIELD_BYTES = 600;
+
 /** Each document is read through its own `WriteSet`, because a `WriteSet` caches every page that it reads. */
-export function documentOf(name: Key, entry: Entry, view: ReadView): SearchDocument {
+export function documentOf(name: Key, entry: Entry, view: ReadView, reserve?: Reserve): SearchDocument {
   if (!isOfType(entry, hashType)) return jsonOf(name, entry, new WriteSet(view));
   const isPlain = !isLarge(entry.value) && !isTimed(entry);
-  return isPlain ? new PlainHash(packedIn(hashType, entry.value)) : hashOf(name, new WriteSet(view));
+  return isPlain ? new PlainHash(packedIn(hashType, entry.value)) : hashOf(name, new WriteSet(view), reserve);
 }
 
 /** The common case: a hash that is stored in a single record and has no field TTLs. */
@@ -55,12 +61,15 @@ class PlainHash implements HashDocument {
   }
 }
 
-function hashOf(name: Key, data: WriteSet): HashDocument {
+function hashOf(name: Key, data: WriteSet, reserve: Reserve | undefined): HashDocument {
   const hash = withTimes(data.open(name, Hash), data);
   return {
     kind: 'HASH',
     get: (field) => hash.get(bytesOfText(field)),
-    all: () => hash.fields.slice().flat(),
+    all() {
+      reserve?.(hash.size * FIELD_BYTES);
+      return hash.fields.slice().flat();
+    },
   };
 }
 

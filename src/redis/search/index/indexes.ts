@@ -41,12 +41,10 @@ export interface IndexSource {
 export const OVER_LIMIT = new Refusal(
   fault(
     'LIMIT',
-    'the index has outgrown --index-memory: raise that, drop an index, or delete documents by their keys and await its rebuild',
+    'the index has outgrown --index-memory: raise the limit, drop an index, or delete documents by key, then wait for the index to be rebuilt',
   ),
 );
-const FAILED = new Refusal(
-  new Failure('ERR the index has failed by an internal error, see the log of the slave'),
-);
+const FAILED = new Refusal(new Failure("ERR the index failed with an internal error, see the slave's log"));
 
 /**
  * Above this fraction of the memory limit, the index chosen by `#victim` is evicted. At the limit itself, the index

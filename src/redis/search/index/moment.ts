@@ -66,6 +66,12 @@ export class Moment {
       yield;
     }
     const { bits: visible, count, totalLength } = this.#rows;
+    // A query has one document open at a time, so it is charged for the largest one.
+    let reserved = 0;
+    const reserve = (bytes: number): void => {
+      memory.take(Math.max(0, bytes - reserved));
+      reserved = Math.max(reserved, bytes);
+    };
     return {
       definition,
       fields,
@@ -79,7 +85,7 @@ export class Moment {
       rowOf: (name) => contents.rowAmong(this.#rows, name),
       documentOf: (row) => {
         const name = contents.nameOf(contents.keyIdOf(row));
-        return documentOf(name, this.#entryAt(name), this.#view);
+        return documentOf(name, this.#entryAt(name), this.#view, reserve);
       },
     };
   }

@@ -139,7 +139,7 @@ export class QueryReader {
     noteProgress();
     this.#tokens += 1;
     if (this.#tokens > TOKENS_MAX)
-      throw searchError(`Query is too wide: it has more than ${TOKENS_MAX} words and signs`);
+      throw searchError(`Query is too wide: it has more than ${TOKENS_MAX} tokens`);
   }
 
   #countBytes(bytes: number): void {

@@ -101,7 +101,9 @@ function readSearchOption(args: Arguments, options: SearchOptions): void {
   args.skip();
   read(args, options);
   if (options.filters.length + options.styles.length > REPEATED_OPTIONS_MAX)
-    throw searchError(`LIMIT a search has at most ${REPEATED_OPTIONS_MAX} options such as ${keyword}`);
+    throw searchError(
+      `LIMIT a search has at most ${REPEATED_OPTIONS_MAX} FILTER, GEOFILTER, HIGHLIGHT and SUMMARIZE options in total`,
+    );
 }
 
 function readSortBy(args: Arguments, options: SearchOptions): void {

@@ -18,7 +18,7 @@ export interface Expansion {
 const BYTES_PER_STEP = 16_384;
 const BYTES_PER_TEXT = 48;
 
-/** The length limit of a wildcard with `?`, because matching takes O(pattern length × text length) time. */
+/** The length limit of a wildcard or infix. Its matcher takes up to 100 times its size, and with `?`, O(pattern × text) time. */
 const WILDCARD_BYTES_MAX = 1_024;
 
 export function* expand(
@@ -71,12 +71,12 @@ function prefixOf({ kind, text }: Pattern): string {
 function testOf({ kind, text }: Pattern): (candidate: string) => boolean {
   if (kind === 'prefix') return () => true;
   if (kind === 'suffix') return (candidate) => candidate.endsWith(text);
+  if (text.length > WILDCARD_BYTES_MAX)
+    throw searchError(`LIMIT a wildcard or infix has at most ${WILDCARD_BYTES_MAX} bytes`);
   // Avoid `includes`, whose worst case is O(pattern × text).
   if (kind === 'infix') return matcherOf(`*${text.replace(/[*?[\\]/g, '\\$&')}*`);
   const glob = text.replace(/\\[^]|\[/g, (found) => (found === '[' ? '\\[' : found));
   if (!glob.includes('?')) return matcherOf(glob);
-  if (text.length > WILDCARD_BYTES_MAX)
-    throw searchError(`LIMIT a wildcard with ? has at most ${WILDCARD_BYTES_MAX} bytes`);
   const matches = matcherOf(decoded(glob));
   return (candidate) => matches(decoded(candidate));
 }

@@ -25,5 +25,7 @@ const LIST_LENGTH_MAX = 2 ** 25;
 
 export function checkListLength(length: number): void {
   if (length >= LIST_LENGTH_MAX)
-    throw searchError(`LIMIT GROUPBY keeps at most ${LIST_LENGTH_MAX} groups, and values of a group`);
+    throw searchError(
+      `LIMIT GROUPBY supports at most ${LIST_LENGTH_MAX} groups, and at most that many values per group`,
+    );
 }
