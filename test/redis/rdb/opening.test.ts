@@ -102,7 +102,7 @@ describe('formats of dumps', () => {
     expect(valueIn(sealed(...metadata, 0, 'x', 14, 0), 1_000)?.value?.toString()).to.equal('x');
   });
 
-  it('say what a dump lacks that begins an append-only directory, or was saved while that node was importing slots arrived', () => {
+  it('say what a dump lacks that begins an append-only directory, or was saved while its node was importing slots', () => {
     const gapOf = (opening: string, ...parts: readonly Part[]): string | undefined =>
       readerAfter(fileOf(opening, ...parts, 0, 'a', '1')).reader.gap;
     expect(gapOf(REDIS, 250, 'aof-base', 0xc0, 0)).to.equal(undefined);
