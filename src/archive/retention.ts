@@ -2,9 +2,9 @@
  * Which objects an archive no longer needs (A10). The retention window ends at the latest time that can be restored,
  * not now.
  *
- * Retention keeps the newest base backup from before the window, with all its log. A second archiver's segments form a
- * separate branch. Each branch that reaches into the window is kept back to its own base backup from before the window,
- * so nothing that another archiver depends on is deleted.
+ * Retention keeps the newest base backup from before the window, with all log segments since then. If a second archiver
+ * writes to the same archive, its segments form a separate branch of the log. Each branch that reaches into the window
+ * is kept back to its own base backup from before the window, so nothing that another archiver depends on is deleted.
  */
 import type { Base, Catalog, Parts } from './catalog.ts';
 import type { Segment } from './segment-tree.ts';
@@ -16,7 +16,10 @@ export interface Expired {
   readonly segments: Iterable<Segment>;
 }
 
-/** At least `basesMin` base backups are kept whatever their age, since all clocks may have jumped ahead. */
+/**
+ * At least `basesMin` base backups are kept whatever their age. Otherwise a forward jump of all clocks would make
+ * recent backups look expired.
+ */
 export function expiredIn(catalog: Catalog, keepMs: number, basesMin = 1): Expired {
   const { segments } = catalog;
   const usable = catalog.usable();

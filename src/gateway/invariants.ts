@@ -1,5 +1,6 @@
 /**
- * Checks all invariants of the gateway, for tests and the simulator. In production a step checks only what it touches.
+ * Checks all invariants of the gateway's state machine, for tests and the simulator. In production, each step checks
+ * only the state that it touches. A "lane" is the gateway's queue of commands for one partition's owner.
  */
 import { invariant } from '../common/invariant.ts';
 import { overdueAt, ownerLink } from './lane.ts';

@@ -20,7 +20,11 @@ export function damageReportOf(state: State): DamageReport | undefined {
   return { partitions: damaged.map(({ partition }) => partition), why: damage.why };
 }
 
-/** Call at the start and end of each step, so that no answer to a fence overtakes the damage report. */
+/**
+ * Sends any unreported damage. Call this at the start and end of each state machine step, so that the coordination
+ * server learns of the damage before it gets this slave's answer to a fence (the first step of a change of owner or
+ * members).
+ */
 export function tellDamage(state: State): void {
   const { damage, out } = state.host;
   const report = damage?.isTold === false && state.isRegistered ? damageReportOf(state) : undefined;

@@ -1,6 +1,7 @@
 /**
- * Takes a base backup while the log is followed. Its parts go straight to the bucket, and are read no faster than they
- * are uploaded. An interrupted base backup starts over.
+ * Takes a base backup (a full copy of the data) while the archiver keeps tailing the replication logs. The backup's
+ * parts go straight to the bucket, and are read no faster than they are uploaded. An interrupted base backup starts
+ * over.
  */
 import type { Log } from '../../common/io/log.ts';
 import { bytesText, counted, durationText } from '../../common/text/amounts.ts';
@@ -49,7 +50,7 @@ export class BaseBackup {
   #bytes = 0;
   #shownAt: number;
 
-  /** The recorder's follower must have a position in every log (`isLocated`). */
+  /** The archiver must already know its position in every partition's log (`recorder.follower.isLocated`). */
   constructor(deps: BaseDeps, settings: Settings) {
     const { recorder, gateways } = deps;
     recorder.cut();

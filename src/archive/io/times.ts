@@ -27,7 +27,10 @@ export function durationIn(option: string, text: string): number {
 
 export const timeText = (time: number): string => new Date(time).toISOString().replace('.000Z', 'Z');
 
-/** Rounds inwards to whole seconds where possible, so that both ends can be restored as printed. */
+/**
+ * Formats an interval to which the archive can be restored. Both ends are rounded inwards to whole seconds where
+ * possible, so that each printed time is a valid restore target.
+ */
 export function intervalText({ from, to }: Interval): string {
   const first = Math.ceil(from / 1_000) * 1_000;
   const last = Math.floor(to / 1_000) * 1_000;

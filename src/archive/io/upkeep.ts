@@ -31,7 +31,10 @@ const RETENTION = 'retention';
 /** The newest `keepMs / baseEveryMs` base backups are kept regardless of their age. This constant caps that number. */
 const KEPT_BASES_MAX = 7;
 
-/** The extra delay before the next base backup, for each consecutive one that a gap has aborted. */
+/**
+ * A gap in the archived log aborts a running base backup. Each consecutive abort delays the next attempt by this much
+ * more.
+ */
 const BACK_OFF_MS = 10_000;
 const BACK_OFF_MS_MAX = 600_000;
 
@@ -50,8 +53,9 @@ export interface UpkeepDeps extends Omit<BaseDeps, 'uploadedUpTo'>, Schedule {
 export class Upkeep {
   readonly #deps: UpkeepDeps;
   /**
-   * The recorder's `Follower` at the last listing (it is replaced after each gap), and whether its log had a base
-   * backup.
+   * The reader of the cluster's logs (`Follower`) at the time of the last listing, and whether the log that it has
+   * archived had a base backup. The reader is replaced after each gap, so a different reader means that the listing is
+   * outdated.
    */
   #seen: { readonly follower: Follower; readonly hasBase: boolean } | undefined;
   #intervals: readonly Interval[] = [];
@@ -201,7 +205,7 @@ export class Upkeep {
       this.#abandoned = 0;
       return deps.gateways.use('recording the backup', reportDone);
     }
-    // A locked bucket refuses to delete these parts. Retention then finds them later.
+    // A bucket with object lock refuses to delete the aborted backup's parts. Retention then deletes them later.
     await deps.loops.attempt(RETENTION, () => this.#removeAll(backup.orphans.values(), (name) => name));
     await deps.loops.sleep(Math.min(BACK_OFF_MS_MAX, BACK_OFF_MS * this.#abandoned));
     this.#abandoned += 1;

@@ -213,7 +213,9 @@ export interface Status {
   readonly waiting?: Waiting;
   /** The failovers that are waiting for missing replicas. Omitted if there are none. */
   readonly holds?: readonly Hold[];
-  /** How many open partitions have too few replicas to acknowledge a write. Left out if none has. */
+  /**
+   * How many partitions have a serving owner, but too few replicas to acknowledge a write. Omitted if there are none.
+   */
   readonly withoutWrites?: number;
   /** Present and not empty if `state` is `unavailable`, unless no partition has been created yet. */
   readonly lost?: readonly LostPartition[];

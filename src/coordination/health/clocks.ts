@@ -32,7 +32,8 @@ export function hearClock(state: State, record: SlaveRecord, report: HealthRepor
   const signs = signsOf(sicknesses, record);
   const before = signs.clock;
   const ownLeadMs = report.systemWallMs - report.atMs;
-  // If the slave's two clocks have moved apart, its monotonic clock may have stood still during a suspend.
+  // If the offset between the slave's wall clock and its monotonic clock has jumped, the monotonic clock may have stood
+  // still during a suspend. The earlier estimate of its skew is then discarded.
   const isSteady = before !== undefined && Math.abs(ownLeadMs - before.ownLeadMs) < STEP_MS;
   const knownMs = isSteady ? before.skewMs - DRIFT_SHARE * (now - before.at) : -Infinity;
   const skewMs = Math.max(report.atMs - now, knownMs);

@@ -1,5 +1,7 @@
 /**
- * A node in the leader election: connects `leading.ts` with the voters, the replicas of the metadata log (journal).
+ * Runs the leader election at one coordination server. It connects the algorithm (`leading.ts`) with the voters: the
+ * replicas of the metadata log (journal), which slaves and coordination servers hold. The server can lead once a
+ * majority of voters is connected and hears from no other leader, and it has fetched their newest journal.
  *
  *     slaves register, ─► their voters ─► a majority is here, ─► the newest journal ─► `leads`
  *     servers connect      │                and hears no leader
@@ -240,8 +242,8 @@ export class Leadership {
   }
 
   /**
-   * Whether this server may found a cluster: it is first in the list, and a majority of servers belong to no cluster
-   * (J12).
+   * Whether this server may found a cluster: it is first in the configured list of coordination servers, and a majority
+   * of those servers belong to no cluster (J12).
    */
   get #mayFound(): boolean {
     const { place, servers } = this.#options.company();
@@ -250,8 +252,9 @@ export class Leadership {
   }
 
   /**
-   * Whether slaves of an existing cluster are connected while this server has no journal. The first server cannot see
-   * these slaves, and must be kept from founding a second cluster.
+   * Whether slaves of an existing cluster are connected while this server has no journal. The server that may found a
+   * cluster (see `#mayFound`) cannot see these slaves. So this server claims to have a leader, which keeps that server
+   * from founding a second cluster.
    */
   get #hidesCluster(): boolean {
     return !this.#options.own.mark.isWhole && this.#callers.members.length > 0;
@@ -440,7 +443,10 @@ export class Leadership {
     this.#go(now);
   }
 
-  /** The registrations of all connected slaves. A coordinator that has just begun has not seen them yet. */
+  /**
+   * The registrations of all connected slaves. Once this server becomes the leader, it must process those that arrived
+   * earlier.
+   */
   get registrations(): readonly (readonly [LinkId, Registration])[] {
     return this.#callers.registrations;
   }
@@ -477,7 +483,9 @@ export class Leadership {
     this.#go(now);
   }
 
-  /** The cluster of our own journal, or else the one to which most callers belong. */
+  /**
+   * The id of the cluster in our own journal, or else of the cluster to which most connected slaves and servers belong.
+   */
   get #cluster(): string | undefined {
     return this.#view?.clusterId ?? this.#options.clusterId ?? this.#callers.commonest;
   }

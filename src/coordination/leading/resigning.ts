@@ -58,8 +58,8 @@ export class Resigning {
   }
 
   /**
-   * Whether this server has just resigned, and so neither votes nor keeps slaves waiting. If it voted, the winner would
-   * have to fetch this server's newer metadata log over a bad network.
+   * Whether this server has just resigned. If so, it does not vote, and sends connecting slaves on to other servers. If
+   * it voted, the winner would have to fetch this server's newer metadata log over a bad network.
    */
   isAbstaining(now: Instant): boolean {
     return now < after(this.#resignedAt, ABSTAINING_MS);

@@ -18,6 +18,9 @@ export function lookForMissing(state: State, { slave, boot }: Registration): voi
     if (record.id !== slave && record.stage !== 'dead') state.effects.push({ kind: 'probe', record });
 }
 
-/** Whether every slave has registered or is dead, so that the first plan need not wait. */
+/**
+ * Whether every slave has registered or is dead, so that the new leader can plan partition changes without waiting for
+ * more slaves.
+ */
 export const areAllAccountedFor = ({ view, sessions }: State): boolean =>
   isFounded(view) && [...view.slaves.values()].every(({ id, stage }) => stage === 'dead' || sessions.has(id));

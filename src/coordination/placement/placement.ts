@@ -6,10 +6,10 @@
  *           own  follow         here s2 and s1 (the second virtual node of s2 is the same slave).
  *
  * Partitions are spaced evenly and in order around the circle, so a slave owns runs of adjacent partitions, which keeps
- * clients' slot tables short. Tokens are spaced unevenly, so a load limit evens things out: a slave that already owns
- * ⌈1.25 × the mean⌉ is skipped, and likewise for follower replicas. Partitions are assigned in a fixed, shuffled order.
- * In ascending order, a full slave's overflow would all lie at the far end of its arcs and go to the same neighbour,
- * and joins would move more data.
+ * clients' slot tables short. The slaves' virtual nodes (tokens) are spaced unevenly, so a load limit evens things out:
+ * a slave that already owns ⌈1.25 × the mean⌉ is skipped, and likewise for follower replicas. Partitions are assigned
+ * in a fixed, shuffled order. If they were assigned in ascending order, all partitions that a full slave cannot take
+ * would lie at the far end of its arcs and go to the same neighbour, and joins would move more data.
  *
  * With one token for each slave there is no limit. This is the textbook ring: a slave's replicas are of what its
  * predecessor owns, and when a slave dies, its successor takes over the whole arc.

@@ -1,6 +1,7 @@
 /**
- * Batches planned leadership transfers. These changes of owner or members ("fences") are not urgent, because they
- * follow a slave joining, returning or leaving rather than a failure.
+ * Batches planned changes of a partition's owner or members. Each change is a "fence", which closes the partition to
+ * commands until it reopens under a new epoch. Planned changes are not urgent, because they follow a slave joining,
+ * returning or leaving rather than a failure.
  *
  *     due ─► batch: one epoch, one commit, one frame for each slave ─► all partitions are open again ─► next batch
  *
@@ -57,8 +58,8 @@ function isAnyUnderWay({ closed, lost, now }: State): boolean {
 }
 
 /**
- * Whether a slave has just started and does not know which leases it gave. A fence would have to wait for them (F1),
- * and clients would wait for the fence.
+ * Whether a slave has just started, and so does not know which leases it granted before its restart. A fence would have
+ * to wait until any such lease has expired (F1), and the partition's clients would wait as well.
  */
 function hasForgotten(state: State, slave: SlaveId): boolean {
   const session = state.sessions.get(slave);

@@ -1,5 +1,7 @@
 /**
  * The planner for `--replication raft`, where a partition's members elect their owner and agree on membership changes.
+ * Each example shows the current members (the owner first, and x for a dead one), the goal, and the request to the
+ * owner:
  *
  *     is: {A B x}   x died, C should come       request: C comes, x goes
  *     is: {A B C}   D should hold it, not C     request: D comes   ─► {A B C D}   request: C goes ─► {A B D}
@@ -63,7 +65,8 @@ function membersRequestFor(situation: Situation, partition: Partition, present: 
   const wanted = situation.target[partition] ?? [];
   const unfit = situation.unfit.get(partition);
   const behind = members.find(({ slave }) => unfit?.has(slave) && slave !== owner.slave);
-  // An unfit member is removed, since it can follow again only after a full sync.
+  // An unfit member (one that cannot catch up from the log, or may have lost writes) is removed, since it can follow
+  // again only after a full sync.
   if (behind !== undefined) return { goes: behind };
   const dead = members.filter((member) => !live.includes(member));
   const comes = newcomer(situation, present, wanted);

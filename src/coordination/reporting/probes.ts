@@ -306,7 +306,10 @@ function holdersOf(state: State, { members }: Configuration, index: number): rea
   );
 }
 
-/** Whether the partition is serving. It is not if its owner has restarted, even if no fence has been planned yet. */
+/**
+ * Whether the partition is serving. False once its owner has restarted, even if the leader has not begun to reconfigure
+ * it yet.
+ */
 function isOpen(state: State, { members: [owner], ownerNonce }: Configuration, index: number): boolean {
   const partition = index as Partition; // `configurations` is indexed by partition.
   const isSameStart = owner !== undefined && state.sessions.get(owner.slave)?.nonce === ownerNonce;

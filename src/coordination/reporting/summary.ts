@@ -1,5 +1,6 @@
 /**
- * Aggregates bursts of per-partition events (failovers, transfers and copies) into one event each, called a sum.
+ * Aggregates bursts of per-partition events (failovers, transfers and copies) into one event each, called a sum. Below,
+ * "fenced 3" means that three partitions were stopped for a failover, and s3 is a slave.
  *
  *     fenced 1, fenced 3, fenced 85 ── quiet for a moment ──► "89 partitions are failing over …"
  *     a first copy to s3 ─► "being copied to s3" ── many more ── none for a moment ──► "57 partitions copied to s3 …"
@@ -66,7 +67,10 @@ export function sumCopying(state: State, learners: readonly Member[]): void {
   }
 }
 
-/** Counts new owners and new replicas. The configurations are durable, but not in the view yet. */
+/**
+ * Counts the new owners and new replicas in `results`, the partitions' new member lists. These lists are durable, but
+ * the cluster view still has the old lists, with which they are compared.
+ */
 export function sumResults(state: State, results: ReadonlyMap<Partition, Configuration>): void {
   for (const [partition, { members }] of results) {
     const old = configurationAt(state, partition).members;
@@ -91,7 +95,7 @@ export function sumResults(state: State, results: ReadonlyMap<Partition, Configu
 
 /**
  * Whether the previous owner took part in the change of owner, which makes it a transfer rather than a failover. The
- * owner must have answered the fence or, with `raft`, be alive.
+ * owner must have answered the request to stop serving (the fence) or, with `raft`, be alive.
  */
 const hasAnswered = (state: State, partition: Partition, slave: SlaveId): boolean =>
   traitsOf(state).isSelfGoverned

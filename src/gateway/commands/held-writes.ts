@@ -38,8 +38,9 @@ export class HeldWrites {
   }
 
   /**
-   * Sends the input after all held inputs. Otherwise the gateway's reply to a slave's liveness probe could overtake the
-   * UNBLOCK of a client that has disconnected.
+   * Sends a control message for a slave after all held inputs. Otherwise the gateway's reply to a liveness probe could
+   * overtake the UNBLOCK that cancels a disconnected client's blocking command, and the slave could pop an element for
+   * that client.
    */
   #tell(input: Input): void {
     this.#held.push(input);

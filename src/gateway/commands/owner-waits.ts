@@ -1,5 +1,9 @@
 /**
- * The gateway's blocked clients, which wait at the owners of their keys (protocol, W13 to W15; `redis/blocking/link-words.ts`).
+ * The gateway's blocked clients, which wait at the owners of their keys (protocol, W13 to W15).
+ *
+ * The gateway sends the owner these commands (`redis/blocking/link-words.ts`): BLOCK starts a wait, UNBLOCK cancels it,
+ * and UNBLOCKALL cancels all waits. An owner that serves a wait sends a numbered reply, a *delivery*. DELIVERED asks
+ * for the last delivery's number, which shows whether any delivery is missing.
  *
  *     BLOCK ─► it waits ─┬─► a delivery: its outcome
  *                        ├─► withdrawn ─► UNBLOCK, DELIVERED ─► no delivery is missing: nil
@@ -98,7 +102,7 @@ export class OwnerWaits {
     const outcome: Ticket = {
       answer: (reply) => take(waits, id)?.answer(reply),
       answerRaw: (raw) => {
-        // After UNCERTAIN, the client may be waiting at the owner all the same.
+        // If BLOCK ended with an UNCERTAIN error (outcome unknown), the owner may still have registered the wait.
         if (isUncertain(raw)) this.doubt([partition]);
         take(waits, id)?.answerRaw(raw);
       },

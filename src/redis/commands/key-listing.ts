@@ -26,7 +26,10 @@ export interface Listed {
   readonly partitions: number;
   /** Whether older servers, which support only strings, may hold the data. */
   readonly hasStringsOnly: boolean;
-  /** Whether owners keep the cursors of SCAN. Otherwise the asking server keeps them in its own `ScanBook`. */
+  /**
+   * Whether the partitions' owners remember the position behind each SCAN cursor. Otherwise the server that the client
+   * is connected to does, in its `ScanBook`.
+   */
   readonly asksOwners: boolean;
 }
 

@@ -7,8 +7,8 @@
  *     MIGRATE "" COPY "" family "" KEYS key …             → the same for keys that will not be deleted
  *     MIGRATE "" DEL "" family fingerprints KEYS key …    → for each key its `FATES`
  *
- * A fingerprint has the digest of the value and its expiry time, the key's version (`dumped-keys.ts`), and whether fields of the
- * value expire.
+ * A fingerprint lets the DEL step detect that a key has changed since its dump. It holds a digest of the value and its
+ * expiry time, the key's version (`dumped-keys.ts`), and whether fields of the value expire.
  */
 import { type Key, key } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
@@ -39,7 +39,9 @@ export const FATES = {
   gone: 0,
   /** The key stays, because it was written at this owner since its dump. */
   written: 1,
-  /** The key stays, because it was restored since its dump, or this owner cannot tell. */
+  /**
+   * The key stays, because a RESTORE has replaced it since its dump, or this owner cannot tell whether it has changed.
+   */
   doubted: 2,
 } as const;
 

@@ -2,6 +2,9 @@
  * Lets a command run inside EXEC as if its client had sent it. While a connection has a diversion, the command's
  * replies and flow control calls go to the diversion instead. Push messages still go to the connection.
  *
+ * A command may defer its reply (with a ticket), delay the sending of replies (`withhold`), or pause its client
+ * (`holdBack`). The next command runs only when none of these is outstanding.
+ *
  *     run ─► the command ─┬─ answers, now or with a ticket ─► done once reply and client are both released
  *                         └─ holds its client back without an answer ─► runs again once released
  */

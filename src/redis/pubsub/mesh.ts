@@ -6,8 +6,12 @@
  *                 ▲                                                              │ silent, dead, or too far behind
  *                 └────────────────────────── a link opens ◄───────── dropped ◄──┘
  *
- * A peer is one run of a server process; its *table* is its subscriptions. Two peers may have several links, since both
- * dial. Each sends on its newest link, starting with the first unacknowledged item. So a broken link loses nothing.
+ * A peer is one run of a server process. It is *listed* if the cluster tells us to expect it. Peers exchange numbered
+ * *items* (`frames.ts`). A peer is first sent the channels on which it has `missed` messages, and then our
+ * subscriptions (our *table*), between the items `table` and `complete`.
+ *
+ * Two peers may have several links, since both dial. Each sends on its newest link, starting with the first
+ * unacknowledged item. So a broken link loses nothing.
  *
  * The mesh does no I/O. It measures time in timer ticks, so a stall of this process does not count as a peer's silence.
  *
@@ -34,8 +38,9 @@ import { Subscriptions } from './subscriptions.ts';
 export const TICK_MS = 100;
 
 /**
- * The silence timeout for an unlisted peer, such as a gateway as seen by a slave. It is shorter than the request
- * timeout, because a publishing script's reply may wait this long. That is safe, since gateways run no long scripts.
+ * The silence timeout for an unlisted peer, such as a gateway as seen by a slave. The reply to a script that publishes
+ * may wait this long for a silent peer, so the timeout is shorter than the request timeout. A live gateway answers
+ * sooner, since gateways run no long scripts.
  */
 export const GATEWAY_TIMEOUT_MS = 2_000;
 
@@ -108,7 +113,10 @@ interface Peer {
   silentMs: number;
   /** Whether the peer's address refuses connections. */
   isRefused: boolean;
-  /** The messages that the peer has announced and not settled, by the number of their `pending` item. */
+  /**
+   * The messages that the peer has announced, but not yet published or cancelled, by the number of their `pending`
+   * item.
+   */
   readonly pending: Map<number, Gap>;
 }
 
@@ -252,8 +260,9 @@ export class Mesh {
   }
 
   /**
-   * Announces messages that may be published soon. Call the returned function once they are published or cancelled. A
-   * peer that drops us before then cuts off its subscribers of these channels.
+   * Announces messages that a script will publish if its writes are committed. Call the returned function once they are
+   * published or cancelled. A peer that drops us before then disconnects its subscribers of these channels, since they
+   * may miss a message.
    */
   announce(messages: readonly Message[]): () => void {
     const told: (readonly [Peer, number])[] = [];

@@ -1,5 +1,6 @@
 /**
- * Publishes a connection's messages in command order, and delays each reply until its messages have arrived (M4).
+ * Publishes a connection's messages in command order, and delays each reply until its messages have reached the other
+ * servers (M4). For example, three pipelined commands run at these times:
  *
  *     SET k v     PUBLISH a 1              EVAL …publish a 2…
  *     at once     when SET is answered     when PUBLISH is answered: the key owner sends this message
@@ -60,7 +61,10 @@ export class Publishers {
     return this.#lines.size === 0 && !this.#pubsub.isStarting;
   }
 
-  /** Holds the client back if this process is starting, or if `isBehind` and the client has unanswered publications. */
+  /**
+   * Pauses the client if this process is starting, or if its command must wait for the client's unanswered publications
+   * (`isBehind`) and there are any. Returns whether the client was paused.
+   */
   holds(client: Publisher, isBehind: boolean): boolean {
     const line = isBehind ? this.#lines.get(client) : undefined;
     if (line === undefined && !this.#pubsub.isStarting) return false;

@@ -1,6 +1,7 @@
 /**
  * Spreads ACL users between servers. A server that is cut off from the leader but reaches others keeps serving, so it
- * gets the users from them (S2).
+ * gets the users from them (S2). Servers announce the version of their users (`users-version`). A server that stays
+ * behind asks for the newer users (`users-wanted`), and a peer sends them (`users`).
  *
  *     users-version ─► still behind after a moment? ─► users-wanted ─► users
  */

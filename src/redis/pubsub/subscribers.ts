@@ -1,6 +1,6 @@
 /**
  * Everything that is pushed to clients: pub/sub messages, keyspace notifications, cache invalidations and MONITOR
- * output.
+ * output. The main entry points are the methods `notice`, `take` and `changed`:
  *
  *     every command ─► notice ─► clients that track                 SUBSCRIBE, PUBLISH, PUBSUB, MONITOR … ─► take
  *     every change  ─► changed ─► keyspace notifications, and clients that cache what they read (`tracking.ts`)
@@ -80,7 +80,10 @@ interface SubscribersDeps {
   readonly pubsub: PubSub;
   /** This process's `notify-keyspace-events`; undefined if it is not set. */
   readonly wantedEvents: () => string | undefined;
-  /** Whether delivery is suspended, as logins cannot be checked yet. A subscriber that misses a message is cut off. */
+  /**
+   * Whether delivery is suspended, because this server does not know the ACL users yet, and so has not verified logins.
+   * A subscriber that misses a message meanwhile is disconnected.
+   */
   readonly isWithheld?: () => boolean;
   readonly after: Clock['after'];
 }
@@ -128,7 +131,8 @@ export class Subscribers implements SubscriberSet {
   }
 
   /**
-   * Called before each command of a client runs. Returns the mark that client-side caching gives the command, if any.
+   * Called before each command of a client runs. While client-side caching is in use, returns the id ("mark") under
+   * which the command's reads and changes are reported, if it needs one.
    */
   markFor(
     client: Spectator,
@@ -209,7 +213,10 @@ export class Subscribers implements SubscriberSet {
     if (!receipt.isDone) receipt.whenDone(client.withhold(0));
   }
 
-  /** Subscribes `early` on the client's behalf, unless the client is already subscribed to this name. */
+  /**
+   * Subscribes `early`, a stand-in for a client whose transaction contains a subscription that has not run yet. Does
+   * nothing if the client is already subscribed to this name.
+   */
   joinEarly(client: Spectator, early: Subscriber, kind: Listening, name: string): void {
     if (!this.#channels.namesOf(client, kind).has(name)) this.#channels.join(early, kind, name);
   }

@@ -22,7 +22,10 @@ const NOWHERE: Address = { host: '?', port: 0 };
 
 const bulk = (value: string | number): Buffer => Buffer.from(`${value}`);
 
-/** The answer to ROLE. No write is acknowledged before the replicas have it, so there are no offsets to compare. */
+/**
+ * The answer to ROLE. All replication offsets are 0: no write is acknowledged before the replicas have it, so there is
+ * no lag to report.
+ */
 export function roleOf({ master, replicas }: Standalone, isForReads: boolean): Reply {
   if (!isForReads) return [bulk('master'), 0, replicas.map(({ host, port }) => [host, port, 0].map(bulk))];
   const { host, port } = master ?? NOWHERE;

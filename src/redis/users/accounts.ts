@@ -161,7 +161,9 @@ export class Accounts {
     return isOpen(this.#users);
   }
 
-  /** Whether the user `default` is known to have no password, so that `AUTH password` must be a mistake. */
+  /**
+   * Whether the user `default` is known to have no password. A client that sends `AUTH password` is then misconfigured.
+   */
   get takesNoPassword(): boolean {
     return this.#isKnown && this.#users.get(DEFAULT_USER)?.isOpen === true;
   }

@@ -1,5 +1,6 @@
 /**
- * All users of a cluster, and how they are changed. A change is made as a whole or not at all.
+ * All ACL users of a cluster, and how they are changed. A change is made as a whole or not at all. Each user is
+ * serialized as a line of an ACL file. The lines go into the metadata log (journal), and to all slaves.
  *
  *     ACL SETUSER app on ~app:* +@read ──► withUser ──► lines ──► the journal, and all slaves
  *     the users file, line by line     ──► usersIn  ──┘
@@ -31,7 +32,7 @@ export type Users = ReadonlyMap<string, User>;
 /** The users of a cluster without passwords. */
 export const openUsers: Users = new Map([[DEFAULT_USER, userWith(DEFAULT_USER, OPEN_RULES)]]);
 
-/** The `Reading` for rules whose passwords are already hashed. */
+/** The parsing options for rules whose passwords are already hashed. */
 export const HASHED: Reading = { hash: (hash) => hash };
 
 const badName = new Mistake("Usernames can't contain spaces or null characters");

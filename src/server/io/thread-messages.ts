@@ -1,4 +1,7 @@
-/** What the two threads of `piazza-server` say to each other. The coordination server answers each call once. */
+/**
+ * The messages between the two threads of `piazza-server`: the main thread, which runs the slave, and the thread of the
+ * coordination server. The coordination thread answers each call once.
+ */
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { DumpLoad } from '../../common/dump-load.ts';
 import type { SlaveId } from '../../common/ids.ts';
@@ -35,7 +38,7 @@ export type Call =
   | { readonly kind: 'dump'; readonly change: DumpLoad }
   /** The answer is `yes` if the other servers could lead the cluster without this one. */
   | { readonly kind: 'is-dispensable' }
-  /** The answer to `measure`. */
+  /** The main thread's metrics, in reply to the coordination thread's `measure` message. */
   | { readonly kind: 'measured'; readonly figures: OwnFigures | undefined }
   /** Confirms that a `refused` entry was added to ACL LOG. */
   | { readonly kind: 'noted' }

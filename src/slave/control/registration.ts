@@ -33,7 +33,10 @@ export function registrationOf(state: State, particulars: Particulars): Registra
   };
 }
 
-/** Adds the replica's last committed entry, which is checked against the elections that it has missed (N6). */
+/**
+ * Adds the position of the replica's last committed entry. The leader checks it against the partition's later changes
+ * of owner, to detect a replica whose history has diverged from the cluster's (N6).
+ */
 function withLast({ replicas }: State, held: HeldPartition): HeldPartition {
   const table = replicas[held.partition]?.table;
   if (table === undefined || table.stamp === 0) return held;

@@ -19,7 +19,7 @@ import { keyOfRecord, type StoredValue } from '../tables/record.ts';
 import { lookup, storedRange, storeKeysOf, sumsOf, valueBefore } from '../tables/tables.ts';
 import type { TableStore } from '../../storage/table-store.ts';
 
-/** The maximum size of `abandoned`. Further abandoned pages are left to the sweep. */
+/** The maximum size of `abandoned`. Markers beyond it are left to the periodic expiry sweep. */
 const ABANDONED_MAX = 65_536;
 
 export class Tally {
@@ -29,7 +29,10 @@ export class Tally {
   /** The number of keys that clients see, and how many of them expire. */
   keys = 0;
   expiring = 0;
-  /** The marker keys of abandoned pages that are still to be removed (`abandonment`). */
+  /**
+   * The hidden keys that mark B+ tree pages which no value uses any more, and which are still to be deleted
+   * (`abandonment`).
+   */
   readonly abandoned = new Set<Key>();
   readonly #store: TableStore;
   readonly #role: Role;

@@ -1,5 +1,6 @@
 /**
- * The key layout of a slave's two stores. A key begins with a letter for its kind, followed by big-endian numbers.
+ * The key layout of a slave's two stores: one for the write-ahead log, and one for the tables, each of which holds a
+ * partition's data. A key begins with a letter for its kind, followed by big-endian numbers.
  *
  *     in the store of the log
  *     i                                   identity of the store (written by `io/store-identity.ts`)
@@ -17,7 +18,8 @@
  *     d │ u16 table │ u16 0x4000 + database │ u16 slot │ key
  *     y │ u16 table │ f64 at │ u16 database │ key
  *
- * A table's id is its partition, with its generation in the top two bits (`tables/generations.ts`).
+ * A wipe or a flush replaces a partition's table with a new *generation*. A table's id is its partition, with its
+ * generation in the top two bits (`tables/generations.ts`).
  *
  * A key of more than 1,024 bytes is stored as its first 993 bytes plus its SHA-256, which is one byte longer than any
  * short key. The rest of its name is in the record (`tables/record.ts`), and is also the value of its expiry index
@@ -227,7 +229,7 @@ const letterSpan = (letter: number): Span => ({ from: Buffer.from([letter]), to:
 
 const partitionSpan = (letter: number, index: TableId): Span => ({
   from: partitionKey(letter, index),
-  // There is no fourth generation, so the next number always fits.
+  // The top two bits of an id hold a generation from 0 to 2, so `index + 1` always fits in 16 bits.
   to: partitionKey(letter, index + 1),
 });
 

@@ -1,6 +1,9 @@
 /**
  * The messages between slaves. Each item concerns one partition under one epoch, and many partitions share a frame.
  *
+ * A partition's members are the slaves that hold it, and one of them is the owner. A learner is a slave that is
+ * receiving a copy in order to become a member.
+ *
  * `sentAt` is a request's send time by the requester's clock, and the reply returns it as `echo`. A lease granted by
  * the reply lasts for the lease duration from that time (P1). So no list of pending requests is needed, and clocks of
  * different hosts are never compared.

@@ -1,7 +1,8 @@
 /**
  * Tracks which slaves, including this one, are busy with long-running work, so that timeouts can be extended (B2).
  *
- * A request may wait behind any other on a gateway's link, so its deadline is extended no matter which slave is busy.
+ * On a gateway's link, any request may be queued behind a request that waits for a busy slave. So the deadlines of all
+ * requests are extended, no matter which slave is busy.
  */
 import { extended } from '../../common/busy.ts';
 import type { SlaveId } from '../../common/ids.ts';

@@ -51,7 +51,10 @@ export interface HardState {
   readonly isOnward?: true;
   /** How often the partition was wiped here. Stored tables of an earlier incarnation are ignored. */
   readonly incarnation: number;
-  /** The furthest position of any log that was wiped here (R5). */
+  /**
+   * The furthest position of any log that was wiped here. Elections must still respect it, since this slave may have
+   * acknowledged those entries (R5).
+   */
   readonly floor?: Position;
   /** With `raft`, the previous member list, until this owner has begun to serve under the new list (R13). */
   readonly replaced?: readonly Member[];
@@ -184,7 +187,7 @@ export function adoptLarger(replica: Replica, configuration: Configuration, host
   dropHeld(replica);
 }
 
-/** Writes the larger configuration to the disk. `adoptLarger` puts it in force when that is durable. */
+/** Writes the configuration that includes the new member to disk. `adoptLarger` puts it in force once it is durable. */
 export function persistLarger(replica: Replica, configuration: Configuration, host: Host): void {
   writeHardState(replica, { fence: configuration.epoch, configuration, learns: NO_GROW }, host);
 }

@@ -1,5 +1,5 @@
 /**
- * Strong reads at every member, after CRAQ (Terrace and Freedman, USENIX ATC 2009).
+ * Linearizable ("strong") reads at every member of a partition, after CRAQ (Terrace and Freedman, USENIX ATC 2009).
  *
  *     no uncommitted entry touches the key    clean: the read is answered at once
  *     one does                                dirty: the member that is the first to know is asked how far the log is

@@ -19,8 +19,8 @@ import { Hash } from '../../redis/types/hash/hash.ts';
 import { TimedHash } from '../../redis/types/hash/timed-hash.ts';
 
 /**
- * The effects on notes that follow from `effects`. `before` gives a key's old value, at least if it had expiring
- * fields.
+ * Returns the writes that bring the notes up to date with a command's writes, `effects`. `before` must return a key's
+ * old value if that value had expiring fields.
  */
 export function notesFor(effects: readonly Effect[], before: (key: Key) => Entry | undefined): Effect[] {
   const notes: Effect[] = [];

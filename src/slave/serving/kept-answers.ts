@@ -21,9 +21,9 @@ import type { Request } from './request.ts';
 const ANSWER_BYTES_MAX = 257 << 20;
 
 /**
- * The limits on kept answers, over all partitions that this slave owns. Long answers have separate room, so that short
- * ones never wait for them. The last part of a snapshot carries all answers of its partition, so together they must fit
- * in a frame.
+ * The size limits of cached answers, over all partitions that this slave owns. Long answers have separate limits, so
+ * that they cannot crowd out short answers. A snapshot for a new replica sends all cached answers of its partition in
+ * its last message, so together they must fit in one network frame.
  */
 const KEPT_MAX: Readonly<Kept> = {
   replyCaches: 48 << 20,

@@ -20,8 +20,8 @@ const noGoodReplicasInExec = new Failure(
 );
 
 /**
- * Sets the number of members below which writes wait. `CONFIG SET` can only lower it: a higher value makes writes fail
- * instead.
+ * Sets `minCopies`: writes wait while a partition has fewer members than this. `CONFIG SET min-replicas-to-write` can
+ * only lower it. A higher setting is enforced by `lacksGoodReplicas`, which makes writes fail rather than wait.
  */
 export function noteMinCopies({ host, view }: State): void {
   if (view === undefined) return;

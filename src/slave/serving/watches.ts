@@ -47,7 +47,7 @@ export class Watches {
     return numbers.filter((number) => this.#forget(number)).length === numbers.length;
   }
 
-  /** Ends all watches when the connection closes, and ignores any WATCH that is still parked. */
+  /** Ends all watches when the connection closes. A WATCH command that is still queued will be ignored when it runs. */
   close(): void {
     this.#isClosed = true;
     this.forget();

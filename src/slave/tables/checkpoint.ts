@@ -1,5 +1,6 @@
 /**
- * A checkpoint: the memtable of a table is frozen, and becomes one commit of the store.
+ * A checkpoint: the memtable of a table is frozen, and becomes one commit of the store. Its rows are first serialized
+ * ("packed"), a few per state machine step, and then merged with the stored records.
  *
  *     frozen ─► its rows are packed, a slice in each step ─► merged (`merge.ts`) ─► committed ─► `finish`
  *

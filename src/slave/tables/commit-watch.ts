@@ -18,15 +18,21 @@ export const BYTES_PER_MS_MIN = 16 * 1_024;
 /** A commit below this size reaches all disks within the usual request timeout. */
 const LARGE_BYTES = 32 << 20;
 
-/** With this many bytes on their way to the table store, log commits stall. */
+/** With this many bytes waiting to be checkpointed, WAL commits stall. */
 export const BEHIND_BYTES = 128 << 20;
 
-/** The extra cost in bytes for each key by which a commit exceeds `USUAL_CHANGES`, or a job `USUAL_JOB_KEYS`. */
+/**
+ * Many small changes take longer to write than their size suggests. So each key beyond `USUAL_CHANGES` in a commit, or
+ * beyond `USUAL_JOB_KEYS` in a job of the store's worker thread, counts as this many extra bytes.
+ */
 const CHANGE_BYTES = 1_024;
 const USUAL_CHANGES = 16_384;
 const USUAL_JOB_KEYS = 150_000;
 
-/** The longest wait for a checkpoint that is making progress. Requests wait longer (B2). */
+/**
+ * For at most this long, a checkpoint's progress keeps a stalled commit from counting as hung. Requests to a busy slave
+ * time out later than that (B2).
+ */
 const PROGRESS_MS_MAX = 60_000;
 
 export class CommitWatch {

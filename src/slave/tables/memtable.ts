@@ -46,7 +46,7 @@ const ROW_BYTES = 128;
 
 export const NO_ROW = -1;
 
-/** Marks a value as lost, because a patch was applied to a damaged record. */
+/** Marks a value as lost, because a partial update (patch) was applied to a stored value that is damaged. */
 export const LOST = Buffer.alloc(0);
 
 // eslint-disable-next-line no-restricted-syntax -- It is set once, before the first step.

@@ -1,10 +1,12 @@
 /**
- * The checkpoint record (sum) that is stored with a table, in the same transaction: up to where the table is checkpointed, how
- * many records it has, and a digest of them that does not depend on their order (I5).
+ * The checkpoint record ("sum") of a table, which is one partition's data on a slave. It is written in the same
+ * transaction as the data. It holds the log position of the checkpoint, the number of records, and a digest of them
+ * that does not depend on their order (I5).
  *
  *     u32 checksum │ u48 epoch │ u48 seq │ f64 stamp │ u48 count │ u32 digest │ u48 incarnation │ dedup entries
  *
- * The dedup entries of the gateways (`log/dedup-table.ts`) are a part of the table's state, so they are stored here, too (E6).
+ * The dedup entries (`log/dedup-table.ts`) let the partition recognize writes that a gateway sends again. They are a
+ * part of the table's state, so they are stored here, too (E6).
  */
 import { checksum } from '../../common/util/checksum.ts';
 import { EMPTY } from '../../common/util/empty.ts';

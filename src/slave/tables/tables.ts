@@ -5,9 +5,10 @@
  *     checkpoint: the memtable is frozen ──► one commit of the store ──► it is dropped
  *     a wipe or a flush:   an empty table takes its place (`generations.ts`)
  *
- * Commits of the table store and of the WAL need no common order: checkpointed data is already durable in the WAL, and
- * a table's checkpoint record (its sum) says which wipe it follows (`incarnation`). The table store needs no log of its
- * own either: no client waits for a checkpoint, and the WAL can redo it.
+ * The table store and the WAL may commit in any order relative to each other. Checkpointed data is already durable in
+ * the WAL. A table from before a wipe of the partition is recognized by the count of wipes (`incarnation`) in its
+ * checkpoint record (its "sum"). The table store needs no log of its own either: no client waits for a checkpoint, and
+ * the WAL can redo it.
  *
  * A table does not record whether this slave owns or follows the partition, so a promotion moves no data. Only
  * committed effects enter a table; until then they are only in the log. Repeated writes of a key coalesce in the
@@ -84,7 +85,7 @@ export interface Table {
   /** The highest timestamp among the applied entries. */
   stamp: Stamp;
   count: number;
-  /** The completed numbered writes and their cached replies, as of `applied`. */
+  /** The sequence numbers and cached replies of completed writes, as of `applied`. They make retries idempotent. */
   readonly dedupTable: DedupTable;
   longDedupEntries: StoredDedupEntries;
   /** Whether the table may have collections on pages, or other hidden keys. */
@@ -108,7 +109,10 @@ export interface Table {
   nextExpiry: number | undefined;
   /** No key in the memtables expires before this. */
   heldExpiry: number;
-  /** For each expiry index, the position before which the memtables supersede all keys (`expired.ts`). */
+  /**
+   * For each stored expiry index, where the search for expired keys resumes. All keys before that position have newer
+   * versions in the memtables (`expired.ts`).
+   */
   passed: Buffer[];
   /** The checkpoint that is under way. */
   checkpointing: { readonly isFirst: boolean } | undefined;

@@ -67,7 +67,10 @@ export class LogFinding {
     );
   }
 
-  /** The bytes after the latest flush mark in these segments, which may be only in the page cache. */
+  /**
+   * The bytes of these segments that no flush mark (a record of a completed fsync) covers. They may be only in the page
+   * cache.
+   */
   tailsOf(chain: readonly Segment[]): readonly Tail[] {
     const marks = [...this.#marks, ...chain.flatMap(({ commits }) => flushMarksIn(commits).slice(-1))];
     return chain.flatMap((segment) => {

@@ -1,6 +1,7 @@
 /**
- * The format and recovery of the write-ahead log's segments, one per file. A segment's *head* repeats all *small
- * records*, meaning all but the append-only *log records* (`records.ts`).
+ * The format and recovery of the write-ahead log's segments, one per file. The log stores two kinds of key-value
+ * records (`records.ts`). *Log records* are appended in key order, and deleted oldest first. All others are *small
+ * records*, which may be overwritten. Each segment begins with a *head* that repeats all current small records.
  *
  *      a segment     │ head: all small records │ commit │ commit │ … ░ what the file held before ░
  *

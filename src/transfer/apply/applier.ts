@@ -5,7 +5,8 @@
  *     spool ─► `dump-passes.ts`, `stream-reader.ts` ─► `partition-queues.ts` ─► `batch-sender.ts` ─► PIAZZA APPLY
  *
  * The applier stores no state itself. Each partition stores an *applied offset*: how much of the spool it has
- * committed. At each start the applier reads the spool from its resume point, and skips what these offsets cover.
+ * committed. At each start the applier reads the spool from its *resume point*, the offset up to which it has been
+ * trimmed, and skips what the applied offsets cover.
  *
  * Invariant: the resume point is at or below all applied offsets. So an applied offset below it shows that a partition has lost its data.
  */
@@ -50,7 +51,8 @@ export interface ApplyOptions {
   /** The size of `SlotOrder`'s sorting window, in bytes. Must not change across restarts. */
   readonly sweepBytes?: number;
   /**
-   * The spool's format version. It decides which commands are generated for a dump record, and hence their positions.
+   * The spool's format version. It decides which commands are generated for a dump record. Progress in the dump is
+   * saved as a count of commands, so a resumed run must generate the same commands.
    */
   readonly format?: SpoolFormat;
 }
@@ -195,8 +197,8 @@ export class Applier {
   }
 
   /**
-   * The fast, skimming reader mistakes a long string of packed items for one oversized item. So only a full read may
-   * refuse a dump.
+   * Validates the dump, first with a fast reader that only skims values. That reader mistakes a long string of packed
+   * items for one oversized item, so any refusal is checked again by a full read.
    */
   async #checkDump(deps: DumpDeps): Promise<void> {
     this.#dump = new DumpPass(deps, newSkimmingReader());

@@ -1,8 +1,8 @@
 /**
  * Writes arbitrary commands to the cluster, reusing the queues and batching that apply a replication stream.
  *
- * A position here is just a count of commands, and is never used to resume after a restart. The applied offsets that
- * the cluster stores are managed by `MoveApi.write`.
+ * The queues track progress by position in the stream. Here a position is just a count of commands, and is never used
+ * to resume after a restart. The offsets by which partitions detect repeated batches are managed by `MoveApi.write`.
  */
 import { setMaxListeners } from 'node:events';
 

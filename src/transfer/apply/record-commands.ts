@@ -1,7 +1,7 @@
 /**
- * The commands that store a record of a dump. A large value is written directly to its key, part by part. This is safe
- * because no client reads the key before the move ends, and the partition's applied offset ensures that each part is
- * added only once.
+ * The commands that store a record of a Redis dump during a migration. A large value is written directly to its key,
+ * part by part. This is safe because no client reads the key before the migration ends. No part is added twice, because
+ * each partition records how far it has applied the commands.
  *
  * Invariant: a record yields the same commands in the same order in every run, since progress is saved as a count of
  * commands.
@@ -45,8 +45,8 @@ export function* commandsOfContents(key: Buffer, type: TypeDescriptor, part: Con
 }
 
 /**
- * Stores a hash with expiring fields. `restore` uses a script for that, but a batch cannot contain scripts. HSETEX is
- * no option: Redis 7.4 lacks it, and Valkey's misreads a key named `fields`.
+ * Stores a hash with expiring fields. The `restore` command uses a script for that, but a migration's batches cannot
+ * contain scripts. HSETEX is no option: Redis 7.4 lacks it, and Valkey's HSETEX misreads a key named `fields`.
  */
 function* commandsOfTimedHash(key: Buffer, { texts, scores }: Contents): Generator<Words> {
   for (const { words } of hashType.restore.commands(key, { texts, scores: [] })) yield words;

@@ -1,8 +1,10 @@
 /**
- * Tracks the keys that a move must copy from the source again, because a replicated command on them was not applied.
+ * Tracks the keys that a live migration must copy from the source Redis again, because a replicated command on them was
+ * not applied.
  *
  * While a key is *stale*, no command that names it is applied, and the keys which such a command writes become stale,
- * too. As in a move by scan, a key name stands for that key in every database.
+ * too. A key name stands for that key in every database. Below, R and Q are offsets in the replication stream, and a
+ * partition's *applied offset* is how much of that stream it has committed.
  *
  *     the stream is read up to R ─► the applied offsets have passed R ─► copy ─► the source is at Q ─► the stream is read up to Q
  *
@@ -18,7 +20,7 @@ import { KeyMap } from '../../common/util/key-map.ts';
 import { weightOf } from '../scan/backlog.ts';
 import { ApplyError } from './apply-error.ts';
 
-/** Limits the stale keys to about 100,000, since the spool rewrites all their names whenever one is added. */
+/** Limits the stale keys to about 100,000, since the file with all their names is rewritten whenever a key is added. */
 const BYTES_MAX = 8 << 20;
 
 /** The state of a stale key, in replication offsets. */

@@ -12,7 +12,10 @@ import type { Store } from '../remote/store.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { type Difference, type SidesDeps, Sides } from './sides.ts';
 
-/** At these limits the scan pauses to recheck the suspect keys. Each recheck waits for the move to catch up. */
+/**
+ * At these limits the scan pauses to recheck the keys that seem to differ. Rechecks are batched, because during a live
+ * migration each must wait until the target has caught up with the source.
+ */
 const SUSPECTS_MAX = 10_000;
 const SUSPECT_BYTES_MAX = 16 << 20;
 

@@ -1,6 +1,6 @@
 /**
- * Runs a move into this cluster, or resumes one from the state that an earlier process saved in the move's directory
- * (the spool).
+ * Runs a live migration (a "move") from Redis into this cluster, or resumes one from the state that an earlier process
+ * saved in the move's directory (the spool).
  *
  * Invariant: a move's id is saved in the spool before it is sent to the cluster, so every move that has begun can be
  * resumed.
@@ -86,7 +86,8 @@ export class MoveIn {
   }
 
   /**
-   * Recovers from a crash during a cut-over. Returns true if the cut-over was committed, and otherwise lifts its fence.
+   * Recovers from a crash during a cut-over. Returns true if the cut-over was committed. Otherwise lifts the cut-over's
+   * block on writes at the source (the fence).
    */
   async #recover(): Promise<boolean> {
     const { context, reporter } = this.#deps;

@@ -1,4 +1,4 @@
-/** Two ways to detect writes at a source whose writers should be stopped. */
+/** Two ways to detect writes at the source Redis during a migration's cut-over, when its writers should be stopped. */
 import { counted } from '../../common/text/amounts.ts';
 import { AbortedError } from '../../client/errors.ts';
 import type { Server } from '../remote/server.ts';

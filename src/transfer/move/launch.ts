@@ -1,4 +1,4 @@
-/** What the commands `move-in` and `move-out` have in common. */
+/** Starts a live migration (a "move") from or to a Redis. Shared by the commands `move-in` and `move-out`. */
 import { Socket } from 'node:net';
 
 import type { Context } from '../context.ts';

@@ -1,8 +1,8 @@
 /**
- * Delivers the operator's commands `--cut-over` and `--give-up` (called *orders* here) to the process that runs the
- * move. That process listens on a Unix socket, which also locks the move's directory. A sender writes its order as a
- * line of JSON, and gets JSON lines back: messages to print, and finally the outcome. If the sender disconnects, its
- * order is cancelled.
+ * Delivers the operator's commands `--cut-over` and `--give-up` (called *orders* here) to the process that runs a live
+ * migration (a *move*). That process listens on a Unix socket, which also locks the move's directory. A sender writes
+ * its order as a line of JSON, and gets JSON lines back: messages to print, and finally the outcome. If the sender
+ * disconnects, its order is cancelled.
  */
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
@@ -16,7 +16,9 @@ import type { Reporter } from './reporter.ts';
 
 export interface CutOverOptions {
   readonly kind: 'cut-over';
-  /** The operator has stopped the writers, so the cut-over needs no fence, and has no time limit. */
+  /**
+   * The operator has stopped the writers, so the cut-over need not block writes at the source, and has no time limit.
+   */
   readonly areWritersStopped: boolean;
   /** Trust the operator that the writers are stopped, even if the source cannot show it. */
   readonly isUnverified?: boolean | undefined;

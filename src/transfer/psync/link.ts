@@ -174,7 +174,7 @@ export class Link {
     if (received.kind === 'dump') return spool.appendDump(received.bytes);
     if (received.kind === 'stream') return this.#append(spool, received.bytes, signal);
     if (received.kind !== 'dump-end') throw this.#errorOf(received, 'a dump', socket.endpoint);
-    // After a dump with an end mark, the stream begins only with the first acknowledgement.
+    // After a diskless dump (one that ends with an EOF mark), Redis starts the stream only when it gets the first ACK.
     this.#online = socket;
     this.acknowledge(this.#committed);
     await spool.endDump();

@@ -1,5 +1,6 @@
 /**
- * One side of a comparison or of a move by scan: a Redis, a Redis Cluster, or a Piazza through its gateway.
+ * A client for a whole data store: a Redis, a Redis Cluster, or a Piazza through its gateway. It serves as one side of
+ * a comparison, or of a live migration that copies keys with SCAN.
  *
  * A store's connections are never reopened. To continue after an error, open a new store.
  */
@@ -67,7 +68,10 @@ export class Store {
   readonly #abilities: Abilities;
   readonly #signal: AbortSignal;
   readonly #databases = new Map<number, Promise<Database | undefined>>();
-  /** The databases that had keys when counted, and therefore exist, whatever SELECT says. */
+  /**
+   * The databases that had keys when they were counted. They must exist, so a refused SELECT of one of them is an
+   * error, and not a sign that the database is missing.
+   */
   readonly #counted = new Set<number>();
 
   /** Tries `endpoints` in turn. Only the signal closes the connections, even if opening fails. */

@@ -1,6 +1,6 @@
 /**
- * The JSON state files in the directory of a `move-in` (the spool): one for the move, and one per source. They contain
- * no password.
+ * The JSON state files of a live migration from Redis (a "move"), kept in its working directory (the spool). There is
+ * one file for the move, and one per source server. They contain no password.
  */
 import { type Address, PORT_MAX } from '../../common/address.ts';
 import { type Key, key } from '../../common/ids.ts';
@@ -20,7 +20,7 @@ import type { ResumePoint } from '../apply/positions.ts';
 
 export const FORMAT = 'piazza spool 2';
 
-/** A move in this format stores each collection of up to 16 MiB with one command. */
+/** The older spool format. A move that began with it stores each collection of up to 16 MiB with a single command. */
 export const FIRST_FORMAT = 'piazza spool 1';
 
 export type SpoolFormat = typeof FORMAT | typeof FIRST_FORMAT;
@@ -45,7 +45,10 @@ export interface FenceRecord extends Address {
 export interface MoveRecord {
   readonly format: SpoolFormat;
   readonly id: string;
-  /** The id of the move that this one replaces, kept while the cluster may still be in the old move. */
+  /**
+   * A move that has to start over gets a new id. This is its previous id, kept until the cluster has switched to the
+   * new id.
+   */
   readonly previousId?: string | undefined;
   /**
    * `beginning` is saved before the move is begun at the cluster; the other stages after the cluster has confirmed

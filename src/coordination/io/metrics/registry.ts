@@ -77,8 +77,8 @@ async function watchProcess(): Promise<PromClient.Registry> {
 }
 
 /**
- * Adds a count of 0 for each missing name in `expected`, since Prometheus sees no increase in the first value of a
- * series.
+ * Adds a count of 0 for each missing name in `expected`. If a counter first appeared with the value 1, Prometheus would
+ * not count that as an increase.
  */
 export const fromZero = (
   expected: readonly string[],

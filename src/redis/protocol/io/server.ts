@@ -64,7 +64,8 @@ export const respLimits: RespLimits = {
   processRequestBytesMax: 64 * MiB,
   // Room for three maximum-size transactions. With less memory, the transaction limit shrinks as well.
   processGatheredBytesMax: quarterOfMemory,
-  // A pipeline of 64 reads and 64 writes of the largest values, from a client that writes all before it reads.
+  // Room for the replies to a client that sends a whole pipeline before it reads: 64 reads and 64 writes of the largest
+  // values.
   processUnreadBytesMax: quarterOfMemory,
   outputPauseBytes: MiB,
   pushedBytesMax: 64 * MiB,

@@ -8,9 +8,15 @@ import type { SearchState } from './search-state.ts';
 /** The slave's services for search, bound to the data on which a command is evaluated. */
 export interface SearchHost {
   readonly state: SearchState;
-  /** The indexes of the committed data; undefined if the write set sees an uncommitted flush or swap. */
+  /**
+   * The indexes of the committed data. Undefined if the command's view of the data (`writeSet`) includes an uncommitted
+   * flush or SWAPDB, which the indexes do not reflect.
+   */
   indexesFor(writeSet: WriteSet): Indexes | undefined;
-  /** Whether the slave will discard the reply, because the write set relied on state that must be logged first. */
+  /**
+   * Whether the slave may discard the reply and evaluate the command again, for example because the command saw an
+   * expiry that is not in the replication log yet.
+   */
   isTentative(writeSet: WriteSet): boolean;
   /** Takes a snapshot of all data, valid until it is closed. */
   freeze(): ReadView & { close(): void };
@@ -19,7 +25,10 @@ export interface SearchHost {
 export interface Call {
   /** The command's name in lower case. */
   readonly name: string;
-  /** The command name and its arguments, without the step argument (`../steps.ts`). */
+  /**
+   * The command name and its arguments, without the marker that lets a long command resume in a later request
+   * (`../steps.ts`).
+   */
   readonly args: readonly Buffer[];
   readonly writeSet: WriteSet;
   readonly host: SearchHost;

@@ -41,7 +41,8 @@ export interface Cursor extends Opening {
   next: number;
   usedAt: number;
   /**
-   * The page offset of each recent read, by its token. A read may be evaluated twice, and must not skip a page then.
+   * The page offset of each recent read, by the token that identifies the request. A retried read must get the same
+   * page again, rather than skip it.
    */
   readonly starts: Map<string, number>;
 }

@@ -13,7 +13,7 @@ import type { IndexingFailure } from '../fields/field-indexes.ts';
 import type { MemoryPool } from '../memory.ts';
 import { Contents } from './contents.ts';
 
-/** The number of compaction steps per stale key, so that a compaction outpaces the writers. */
+/** The number of compaction steps for each changed key that is indexed, so that a compaction outpaces the writers. */
 const COMPACTION_STEPS = 3;
 
 /** The maximum number of dead rows or keys that one compaction step skips. */
@@ -35,7 +35,10 @@ export class SearchIndex {
   /** The definition in its stored form. */
   readonly record: Buffer;
   contents: Contents;
-  /** The error that searches get while the index is unloaded. Its contents stay empty then. */
+  /**
+   * The error that searches get while the index is unloaded, after an internal error or for lack of memory. Its
+   * contents stay empty then.
+   */
   unloaded: Refusal | undefined;
   /**
    * Whether a client has just created or altered the index on this slave. Only then does FT.INFO report the progress of

@@ -31,7 +31,8 @@ export const tuned: readonly (readonly [name: string, preset: string, read: Read
   ['busy-reply-threshold', `${BUSY_THRESHOLD_MS}`, integer()],
   ['lfu-decay-time', `${LFU_PRESET.decayMinutes}`, int],
   ['lfu-log-factor', `${LFU_PRESET.logFactor}`, int],
-  // Far longer than a write normally waits for the disks of its replicas, and shorter than a failover.
+  // The default, 100 ms, is far longer than a write normally waits for the disks of its replicas, and shorter than a
+  // failover.
   ['slowlog-log-slower-than', '100000', integer(-1, INTEGER_MAX)],
   ['slowlog-max-len', '128', integer()],
   ['commandlog-request-larger-than', '1048576', bytesOrOff],

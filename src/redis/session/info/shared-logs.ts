@@ -1,6 +1,7 @@
 /**
  * Replicates SLOWLOG, COMMANDLOG and ACL LOG entries (`numbered-log.ts`) to the other servers, so that the entries
- * survive the server that wrote them.
+ * survive the server that wrote them. Entries travel in "items", the messages of the server-to-server pub/sub links.
+ * Each item also carries the log's floor: entries with lower numbers were discarded by a reset.
  *
  * | item | name | value |
  * | --- | --- | --- |

@@ -68,8 +68,8 @@ export type Supports = (feature: Feature) => boolean;
 const FEW_KEYS = 32;
 
 /**
- * The maximum number of scans. A scan is repeated while it leaves more keys than can be deleted atomically. Each scan
- * is usually shorter than the one before.
+ * The maximum number of passes that scan and delete keys. Clients may write meanwhile, so another pass follows while
+ * more keys remain than can be deleted atomically. Each pass is usually shorter than the one before.
  */
 const SCANS_MAX = 8;
 const TOO_MANY = 0;

@@ -13,9 +13,9 @@ const change = (name: string, run: Write, summary: string, more: Parameters<type
   write(name, run, summary, { event: name, ...more });
 
 /**
- * Declares a read command. It is evaluated after any pending writes to its document. The committed version may be
- * thousands of changes older, and its layout no longer cached, so reading that version would scan the whole text each
- * time.
+ * Declares a read command, which is evaluated after any pending writes to its document. Reading the last committed
+ * version instead would be slow: that version may be thousands of changes older, so the cached index into its JSON text
+ * is gone, and each read would scan the whole text.
  */
 const look = (name: string, run: Read, summary: string, more: Parameters<typeof read>[3] = {}): Row =>
   read(name, run, summary, { awaitsWrites: true, ...more });

@@ -1,5 +1,7 @@
 /**
- * How a stream is stored: as one sorted map of key-value rows, in a single record or in B+ tree pages.
+ * How a stream is stored: as one sorted map of key-value rows, in a single record or in B+ tree pages. A key's first
+ * byte gives the kind of row: 00 for the stream's metadata and its idempotent producers, 01 for groups, 02 for
+ * consumers, 03 for pending ids, 04 for the index of pending ids by consumer, and 05 for entries.
  *
  *     00                     → last id, as of the last removal │ highest deleted id │ u64 entries removed
  *     00 01                  → u32 seconds │ u32 messages (deduplication limits) │ u64 added │ u64 duplicates
@@ -162,11 +164,13 @@ export const countedOnce = (count: bigint): bigint => (count < INTEGER_MAX ? cou
 /** Replaces the consumer's name in the key of an unowned pending id. No real name has this encoding. */
 const NO_CONSUMER = Buffer.of(0, 2);
 
-/** The key prefix of a group's rows 04 for pending ids that have no consumer. */
+/**
+ * The key prefix, in the index by consumer (rows 04), of a group's pending ids that XNACK has left without a consumer.
+ */
 export const nackedPrefixOf = (group: Buffer): Buffer =>
   Buffer.concat([keyOf(ROW.owned, group), NO_CONSUMER]);
 
-/** The key of the row 04 of a pending id. */
+/** The key of a pending id in the index by consumer (rows 04). */
 export function ownedKeyOf(group: Buffer, { consumer, turn }: Delivery, id: Id): Buffer {
   return turn === undefined
     ? withId(keyOf(ROW.owned, group, consumer), id)

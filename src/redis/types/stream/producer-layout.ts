@@ -69,13 +69,16 @@ export const messageKey = ({ producer, name }: MessageName): Buffer =>
 export const orderKey = ({ producer, id, name }: Remembered): Buffer =>
   Buffer.concat([producerKey(PRODUCER_ROW.order, producer), id, name]);
 
-/** Decodes a message row (00 02). */
+/** Decodes a `message` row (key prefix 00 02), which maps a producer's message to the id of its stream entry. */
 export function rememberedBy([key, id]: StreamRow): Remembered {
   const [producer = EMPTY, name = EMPTY] = namesIn(key.subarray(1), 2);
   return { producer, name, id };
 }
 
-/** Decodes the key of an order row (00 03). */
+/**
+ * Decodes the key of an `order` row (key prefix 00 03). These rows list each producer's messages by entry id, oldest
+ * first.
+ */
 export function rememberedAt(key: Buffer): Remembered {
   const [producer = EMPTY] = namesIn(key.subarray(1), 1);
   const from = producerKey(PRODUCER_ROW.order, producer).length;

@@ -20,8 +20,8 @@ import { PlainString, type StringBytes, type WritableString } from './string-byt
 const TOO_LONG = new Refusal(new Failure('ERR string exceeds maximum allowed size (proto-max-bulk-len)'));
 
 /**
- * A string may grow to this many times the size of a collection before it moves from a single record to pages. Strings
- * get the higher limit because GET is fastest on a single record.
+ * A collection moves from a single record to pages when it exceeds `recordBytes`. A string moves only at this multiple
+ * of that size, because GET is fastest on a single record.
  */
 const RECORD_FACTOR = 4;
 

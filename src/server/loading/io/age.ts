@@ -49,8 +49,8 @@ export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Pr
 }
 
 /**
- * Whether empty files may be the result of a flush. Their size is then not reported, because version 0.2.0 lets any
- * other files win over a size of 0.
+ * Whether files without keys may be the result of a flush, and so may be the newest data. Their size is then not
+ * reported, because Piazza 0.2.0 would prefer any other host's files to files of size 0.
  */
 const mayFollowFlush = (
   paths: readonly string[],

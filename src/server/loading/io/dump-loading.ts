@@ -1,7 +1,8 @@
 /**
  * Loads Redis data files into a new cluster, before clients are served. A server with files first makes a "claim",
- * which locks clients out of the whole cluster. Each server then describes its files in an "offer", and the one with
- * the newest files loads them. `common/dump-load.ts` defines the stages and their invariants.
+ * which locks clients out of the whole cluster. Each server then describes its files in an "offer", to which it adds
+ * their digest. The server with the newest files restores its RDB or replays its AOF. The cluster records the stage as
+ * `claimed`, `loading` or `over` (`common/dump-load.ts`).
  *
  *     the cluster has data, or has decided ─► the files are left alone
  *     else ─► offer ─► digest ─► the newest? ─► still no data? ─► loading ─► restore or replay ─► over

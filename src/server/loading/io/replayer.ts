@@ -145,7 +145,10 @@ class Replayer {
     this.#skipped.warn(`the command at offset ${offset} of ${path} fails, and is passed over: ${why}`);
   }
 
-  /** A flush must be alone in its batch. */
+  /**
+   * Runs FLUSHDB or FLUSHALL in every partition. A flush must be alone in its batch, so the queues are drained before
+   * and after it.
+   */
   async #flush(command: Part, place: FilePosition): Promise<void> {
     await this.drain();
     for (let partition = 0; partition < this.#api.partitions; partition += 1)

@@ -1,5 +1,6 @@
 /**
- * The folder of `--local`, `local` in `--dir`:
+ * The data folder for `--local`, which runs a cluster of three server processes ("machines") on this host. The folder
+ * is named `local`, and lies in `--dir`:
  *
  *     port          the `--port` of the first start, since the machines know each other by their ports
  *     secret        the secret of the machines, unless `--secret-file` names another

@@ -21,7 +21,7 @@ const RECORDS_A_MS = 1_000;
 interface Start {
   /** Identifies this start of the process. */
   readonly nonce: string;
-  /** Why the store is salvaged, if it is. */
+  /** The damage that was found in the store, if any. If set, recovery salvages what is still readable. */
   readonly damage: string | undefined;
 }
 

@@ -91,7 +91,8 @@ export class ArchiveReads {
 
   #log(positions: readonly LogPosition[], bytesMax: number, at: Timed): ArchiveRead {
     const { replicas, host } = this.#host.state;
-    // Without this, the leases of an idle partition would run out.
+    // Count this request as activity, so that leases are renewed. Without a lease, the owner of an idle partition could
+    // not report where its log ends.
     this.#host.tellUse(at.now);
     const entries: Entry[] = [];
     let left = bytesMax;

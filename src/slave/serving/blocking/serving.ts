@@ -1,5 +1,6 @@
 /**
- * Serves blocked clients at the owner, directly after the write that wakes them (protocol, W9 and W13 to W15).
+ * Serves blocked clients ("waiters") at the partition's owner, directly after the write that wakes them (protocol, W9
+ * and W13 to W15). The write and the waiter's command share one entry of the replication log.
  *
  *     RPUSH k x ─► k is ready ─► its first waiter's command runs again ─► one entry of the log has both ─► committed ─► answers
  *
@@ -39,7 +40,10 @@ const READ_BYTES_MAX = 64 << 20;
 
 export const isNothing = (reply: Reply): boolean => reply === undefined || reply === NO_LIST;
 
-/** Whether a blocked client gave up while its command was being resent. A first attempt runs even if withdrawn. */
+/**
+ * Whether a client that had already blocked has stopped waiting while its command was being resent. False for a command
+ * that has never blocked, which still runs once.
+ */
 export const hasLeft = (waiter: Waiter | undefined): boolean =>
   waiter?.isWithdrawn === true && waiter.since > 0;
 
@@ -72,7 +76,10 @@ export function areGatewaysHeard(state: State, replica: Replica, at: Instant): b
   return areHeard;
 }
 
-/** Releases the parked requests of partitions whose probes have finished. */
+/**
+ * Resumes the requests that were waiting for gateways to answer a liveness probe, in partitions where no such probe is
+ * outstanding.
+ */
 export function endProbing({ probing, host }: State): void {
   for (const [replica, at] of probing) {
     const gateways = [...(waitersOf(replica)?.gateways ?? [])];

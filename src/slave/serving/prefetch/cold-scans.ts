@@ -1,4 +1,7 @@
-/** Prefetches the disk pages for the next batch of a scan, including gateways' scans. A wrong guess costs only time. */
+/**
+ * Prefetches the disk pages that the next batch of a key scan is likely to read, including scans that a gateway runs
+ * for its clients. Prefetching the wrong pages costs only time.
+ */
 import { Failure } from '../../../common/reply.ts';
 import { keyAbove } from '../../../common/store/ordered-store.ts';
 import { EMPTY } from '../../../common/util/empty.ts';

@@ -6,7 +6,8 @@
  * *root*).
  *
  * The library's write promise resolves only after the flush, although its README promises only "committed". This was
- * measured by delaying each flush by 200 ms. Other modes are faster, but unsafe:
+ * measured by delaying each flush by 200 ms. Other modes are faster, but unsafe by themselves (`noMetaSync` is used
+ * only because `LmdbRoots` syncs the root instead):
  *
  *     noSync              a power failure may spoil the whole file, not only its end
  *     noMetaSync          the last transaction may be undone, though it was reported as durable
@@ -61,7 +62,10 @@ export const FREE_LIST = { maxFreeSpaceToRetain: 0 };
  */
 export const SMALL_PAGES = { pageSize: 4_096 };
 
-/** A file that is too large for its map gets this much room beyond its end, so that keys can be deleted. */
+/**
+ * If the file has outgrown the configured size of the memory map, the map extends this far beyond the file's end, since
+ * even deleting keys needs new pages.
+ */
 const MAP_SPARE_BYTES = 128 << 20;
 
 export const DATA = { keyEncoding: 'binary', encoding: 'binary' } as const;

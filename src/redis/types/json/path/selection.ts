@@ -70,7 +70,10 @@ class Selection {
     }
   }
 
-  /** Finds a child by name or index. In a large container this walks the outline, which is charged to the budget. */
+  /**
+   * Finds a child by name or index. In a large container this searches its outline (an index of its children), which is
+   * charged to the budget.
+   */
   #lookUp(parent: Node, key: Buffer | number): Node | undefined {
     this.#budget.spend(parent.outline?.weight);
     if (typeof key !== 'number') return nodes.memberOf(parent, key);
