@@ -66,7 +66,10 @@ export class Follower {
   /** For each slave, the index of the partition that came first in its last request. */
   readonly #asked = new Map<string, number>();
 
-  /** Resumes from `tracks`, or without them begins at the current end of the logs. */
+  /**
+   * Resumes from `tracks`, which say how far each partition's log is archived. Without them, begins at the current end
+   * of the logs.
+   */
   constructor(view: ArchiveView, tracks?: readonly Track[]) {
     this.cluster = view.cluster;
     this.routes = new Routes(view);
@@ -168,8 +171,8 @@ export class Follower {
       time = Math.max(time, timeOfEntry(entry, frame));
       last = entry;
     }
-    // If the clock has jumped, it is unknown which entries came before the jump. Their true times are still within the
-    // frame's period.
+    // If the partition's clock has jumped, it is unknown which entries came before the jump. Their true times are still
+    // between `frame.from` and `frame.to`, so that period is marked as misdated.
     const jumpMs = Math.abs(frame.shiftMs - (track.shiftMs ?? frame.shiftMs));
     if (Math.min(jumpMs, frame.to - frame.from) > CLOCK_ERROR_MS_MAX)
       this.#misdated = spanning(this.#misdated, frame);
@@ -184,8 +187,9 @@ const isAt = ({ epoch, seq }: Track, position: LogPosition | undefined): boolean
   epoch === position?.epoch && seq === position.seq;
 
 /**
- * Describes the entries in an answer. Their timestamps get the smallest shift that puts the partition's clock between
- * the times of request and answer.
+ * Builds the header (frame) for one partition's entries in an answer. `shiftMs` converts their timestamps to the
+ * archiver's clock: it is the smallest shift that puts the partition's reported time between the sending of the request
+ * and the arrival of the answer.
  */
 function frameOf(
   { askedAt, heardAt }: Exchange,

@@ -1,5 +1,6 @@
 /**
- * The segments of an archive, as their names describe them. Each names its parent.
+ * The segments (files of log entries) of an archive, as their file names describe them. Each name includes the id of
+ * the preceding segment, its parent, so the segments form trees.
  *
  *     ○──○──○──○──○        ○──○──○      a gap begins another tree,
  *            ╲                          and a second archiver a branch (A8)

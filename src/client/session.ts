@@ -8,8 +8,9 @@
  *                          ▼
  *                        settled   an answer, a refusal, UNCERTAIN, or the deadline
  *
- * Contact points are tried in turn. If none could be reached, the session waits before the next round. There is one
- * deadline for everything. `retry.ts` says what may be repeated.
+ * The configured server addresses ("contact points") are tried in turn. If none could be reached, the session waits
+ * before the next round. There is one deadline for everything. `retry.ts` says what may be repeated. A *numbered* write
+ * carries a sequence number by which servers recognize a retry, so it is safe to resend.
  *
  * The I/O layer must report `sent` before it hands over the first byte of a command. Otherwise a write that was sent
  * could be taken for one that was not, and be repeated.

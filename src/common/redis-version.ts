@@ -1,6 +1,6 @@
 /**
- * The Redis version that INFO, HELLO and scripts report. Clients infer the available commands from it, and version 8
- * would make them rely on the search commands.
+ * The Redis version that INFO, HELLO and scripts report. Clients infer the available commands from it. Version 8 would
+ * make them rely on the search commands, which Piazza has only in part, and only with a single partition.
  */
 export const REDIS_VERSION = '7.4.0';
 

@@ -34,7 +34,9 @@ export interface Journal {
   readonly clusterId: string;
   readonly settings: ClusterSettings;
   readonly lastNumber: Epoch;
-  /** The ranges of epochs that forced quorums have skipped (J13). */
+  /**
+   * The ranges of epochs that `force-quorum` has skipped, because the lost majority of voters may have used them (J13).
+   */
   readonly lostEpochs?: readonly LostEpochs[] | undefined;
   readonly failedStores: readonly StoreId[];
   /** When this run of the coordination server started. Only older Piazza versions use the value. */

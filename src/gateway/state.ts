@@ -8,8 +8,9 @@
  *
  * A *lane* keeps the order of one partition's commands, whichever slave they go to. A *link* keeps the order of
  * everything that was sent to one slave, since the replies come in that order. A *reader* stands for one client's reads
- * of one partition where followers may answer them; these reads use links of their own. A `Forward` also serves as the
- * effect that answers it, so that answering a command creates no further object.
+ * of one partition where followers may answer them; these reads use links of their own. A `Forward` is the record of
+ * one command. The state machine emits that same object as its output (effect) when the command is answered, which
+ * saves an allocation.
  *
  * This file only defines the state. It is changed by `lane.ts`, `readers.ts`, `merge.ts`, `dbsize.ts` and `gateway.ts`.
  */
@@ -102,7 +103,10 @@ export interface Forward {
   readonly lane: Lane | undefined;
   /** The split command that this command is a part of, if any. */
   readonly merge: Merge | undefined;
-  /** The reader that must stay at the owner until this command is answered. */
+  /**
+   * The client's `Reader` for this partition. Its reads must go to the owner, not to a follower, until this command is
+   * answered.
+   */
   reader: Reader | undefined;
   readonly deadline: Instant;
   /** The encoded command. It is cleared once the command is answered, to free the memory. */
@@ -147,7 +151,7 @@ export interface Merge {
   readonly form: Form;
   /** The number of parts without an answer. */
   pending: number;
-  /** For `values`: the positions of each part's values. */
+  /** For the form `values` (MGET): the positions of each part's values in the combined reply. */
   readonly places: Map<Forward, readonly number[]>;
   readonly values: (Buffer | undefined)[];
   sum: number;
@@ -179,7 +183,10 @@ export interface Lane {
   told: number;
   /** The highest sequence number whose reply the partition may be caching until the gateway acknowledges it. */
   kept: number;
-  /** A new write's number is its position on the link plus this offset. */
+  /**
+   * A new write's sequence number is its position among all commands sent on the link (`Link.places`), plus this
+   * offset.
+   */
   offset: number;
   /** Commands to resend after a refusal or a broken link, in order. They are sent before `waiting`. */
   readonly returned: Deque<Forward>;

@@ -68,7 +68,8 @@ const hearing: Hearing = {
     const { scripts } = state.config;
     state.usersVersion = version;
     state.move = isUnderWay(move) ? move : undefined;
-    // As in Redis, nothing is evicted while loading a dump, or during a move (which acts like a Redis replica).
+    // Nothing is evicted while loading a dump, as in Redis. Nor during a live migration (a move), just as a Redis
+    // replica does not evict.
     state.maxmemory = isLoading(dump) || isUnderWay(move) ? NO_MAXMEMORY : maxmemory;
     scripts.libraries = librariesFrom(libraries, scripts.libraries);
     state.extra.push({ kind: 'users', lines });
@@ -78,7 +79,7 @@ const hearing: Hearing = {
   'functions-done': () => undefined,
   // Handled by the clock that gives this state machine its time (`common/clocks/cluster-wall.ts`).
   clock: () => undefined,
-  // The format is part of the store's identity (`io/store-identity.ts`).
+  // Handled by the I/O layer, which records the format with the store's identity (`io/store-identity.ts`).
   'store-format': () => undefined,
 
   // The remaining messages concern this slave's membership in the cluster.
@@ -117,10 +118,11 @@ function onMembersRequests(state: State, membersRequests: readonly MembersReques
 }
 
 /**
- * Handles the permission to leave. With elections, a partition may have added this slave without the coordination
- * server knowing, and the slave must stay while others rely on its data. It then registers again with its memberships,
- * over a new link so that the answer cannot be a stale one. The check waits until the last membership change is on
- * disk.
+ * Handles the coordination server's permission to leave the cluster.
+ *
+ * With `raft`, a partition's owner may have made this slave a member without that server knowing, and the slave must
+ * stay while others rely on its data. In that case the slave registers again and reports its memberships. It uses a new
+ * connection, so that it cannot get a stale answer. Memberships are checked only once their last change is on disk.
  */
 function onDrained(state: State): void {
   const known = state.hasHeard ? [] : state.named;

@@ -29,8 +29,8 @@ const SLOW_SLICE_MS = 10;
 const SHARE_MIN = 1 / 16;
 
 /**
- * Adapts the slice size and the pause. Call it at the start of each step: the time since the last slice began bounds
- * its duration.
+ * Adapts the slice size and the pause to the last slice's duration. Call it at the start of each step of the state
+ * machine. The clock does not advance within a step, so the duration is estimated as the time since the slice began.
  */
 export function timeSlice({ scrub, host: { now, damage } }: State): void {
   if (scrub.slicedAt === undefined) return;

@@ -19,7 +19,10 @@ import {
 import { withScratch } from './scratch.ts';
 import { intervalText, timeText } from './times.ts';
 
-/** Without `--since`, how far back from the end `changes` begins. */
+/**
+ * Without `--since`, `changes` reports on a period of this length, which ends at `--until` or at the end of the
+ * archived log.
+ */
 const CHANGES_MS = 600_000;
 
 const print = ({ world, json }: Reader, figures: object, lines: readonly string[]): Promise<void> =>

@@ -91,8 +91,8 @@ export class SleepDetector {
 
   /**
    * Reads the wall clock together with the monotonic clock. Returns whether the uptime must be read too, which is the
-   * case periodically, and after even a small jump of the wall clock. The wall clock may have been set back by almost
-   * exactly the duration of a sleep.
+   * case periodically, and after even a small jump of the wall clock. A small jump may hide a long sleep, if the wall
+   * clock was set back by almost exactly the sleep's duration.
    */
   #look(): boolean {
     const ahead = this.#wall - this.#monotonic;

@@ -19,7 +19,10 @@ export interface ConsoleRequest {
   readonly server?: string | undefined;
   /** Longer strings are truncated to this length. Default: `WHOLE_BYTES_MAX`. */
   readonly cutAt?: number | undefined;
-  /** SHA-1 digests of strings that are wanted in full: their `start` has up to `WHOLE_BYTES_MAX` bytes. */
+  /**
+   * The SHA-1 digests of strings that an earlier reply truncated. These strings are cut at `WHOLE_BYTES_MAX` instead of
+   * `cutAt`.
+   */
   readonly whole?: readonly string[] | undefined;
 }
 

@@ -1,8 +1,8 @@
 /**
- * Tracks links between the slaves of a ring that stay slow while other links are fast (protocol U2).
+ * Tracks links between the slaves of a sharded cluster that stay slow while other links are fast (protocol U2).
  *
- * Such links are only reported in the status. A single slow link does not show which end is at fault, and in a ring
- * neither slave has to be removed.
+ * Such links are only reported in the status, and neither slave is removed: a single slow link does not show which end
+ * is at fault, and it affects only the partitions that its two ends share.
  */
 import type { SlaveId } from '../../common/ids.ts';
 

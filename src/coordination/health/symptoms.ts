@@ -20,8 +20,8 @@ export interface Observed {
   /** How late the slave's next health report is. Zero if heartbeats are missing, too. */
   readonly overdueMs: number;
   /**
-   * The cost of removing this slave. Defined only in symmetric mode (three or more `piazza-server`s), because only
-   * there is a slave blamed for a single broken link.
+   * The cost of removing this slave: 2 for the owner, 1 for a follower, otherwise 0. Defined only in symmetric mode
+   * (three or more `piazza-server`s), because only there is a slave blamed for a single broken link.
    */
   readonly weight: number | undefined;
   /** For how long `isAtSlowLink` has been true. The value decays while it is false. */
@@ -118,7 +118,10 @@ export class Symptoms {
     return slow >= 2 && 2 * slow > own.length && 2 * slowOthers < Math.max(1, links.length - own.length);
   }
 
-  /** Whether the slave's links to members are slow in turn, for `SLOW_LINK_MS` in total, while no other links are. */
+  /**
+   * Whether the slave seems to lose packets: at least two of its links have been slow, though perhaps at different
+   * times, for `SLOW_LINK_MS` in total, while no links between other slaves have.
+   */
   #isLossy(one: Observed): boolean {
     const lossyOf = ({ linksMs }: Observed): readonly number[] =>
       [...linksMs].flatMap(([slave, ms]) => (slave !== one.slave && ms >= LOSSY_LINK_MS ? ms : []));
@@ -131,7 +134,10 @@ export class Symptoms {
     return isAlone && own.reduce((sum, ms) => sum + ms) >= SLOW_LINK_MS && this.slowPeersOf(one).length > 0;
   }
 
-  /** The slow links between sound slaves, if they are few or have one end in common. */
+  /**
+   * The slow links between slaves that are not already blamed for a bad network. Empty unless fewer than half of those
+   * slaves' links are slow, or all slow links share one end.
+   */
   get oddLinks(): readonly Ends[] {
     const links = this.#links.filter(({ ends }) => ends.every(({ verdict }) => verdict !== 'network'));
     const slow = links.filter(isSlow);
@@ -150,8 +156,9 @@ export class Symptoms {
   }
 
   /**
-   * Whether only the slave's control link and one of its peer links are stalled. Either end of the peer link may be at
-   * fault, but this slave is blamed because the leader's messages do not reach it.
+   * Whether the only stalled links are the slave's connection to the leading coordination server, and its link to a
+   * peer. Either end of the peer link may be at fault, but this slave is blamed because the leader's messages do not
+   * reach it.
    */
   #isCutFromLeader(one: Observed): boolean {
     const isOverdue = ({ overdueMs, lagMs }: Observed): boolean => overdueMs > OVERDUE_MS + LAGS * lagMs;

@@ -1,5 +1,6 @@
 /**
- * The standby's side: holds the state received from the leader, and forwards clients' requests to the leader.
+ * A coordination server that is not the leader (a standby). It holds the state received from the leader, and forwards
+ * clients' requests to the leader.
  *
  * Several servers may claim to lead, because a deposed leader may not know yet. The server with the highest term wins.
  */

@@ -45,7 +45,7 @@ export type SharedOrder =
   | { readonly kind: 'users'; readonly change: UsersChange }
   | { readonly kind: 'functions'; readonly change: LibrariesChange }
   | { readonly kind: 'maxmemory'; readonly change: MaxmemoryChange }
-  /** A standby was started with an edited `maxmemory` or policy. */
+  /** A standby coordination server was restarted with a different `maxmemory` or eviction policy in its options. */
   | { readonly kind: 'options'; readonly change: MaxmemoryEdit }
   | { readonly kind: 'move'; readonly change: MoveChange }
   | { readonly kind: 'dump'; readonly change: DumpLoad };

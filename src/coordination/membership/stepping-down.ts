@@ -3,9 +3,9 @@
  *
  *     request ─► left out of the placement ─► leadership transfers ─► durably recorded as dead ─► the slave exits
  *
- * No replacement replica is built. The slave is journaled as dead, so that the next leader neither waits for it nor
- * reports a death: the current leader may be stopping on the same machine. No other state here survives a change of
- * leader, so the slave repeats its request whenever it registers.
+ * No replacement replica is built. The leading coordination server may be stopping together with the slave, on the same
+ * host. So the slave is recorded as dead in the metadata log, and the next leader neither waits for it nor reports a
+ * failure. No other state here survives a change of leader, so the slave repeats its request whenever it registers.
  *
  * Invariant: stepping down never leaves a partition with less than half its target number of members. So if every
  * machine has a replica, any majority of the machines includes a member, even if all are told to stop at once.

@@ -7,6 +7,9 @@
  *     grow     intention ─► durable ─► order to the owner ─► it has adopted ─► result ─► durable ─► announced
  *     found    result ─► durable ─► announced
  *
+ * In a grow, the owner copies the data to the new replica (the learner), and then *adopts* the configuration that
+ * includes it.
+ *
  * All partitions of a step share one commit of the journal and one frame for each slave. Nothing here must survive a
  * crash: intentions are in the journal, and the slaves know what has been done.
  */
@@ -42,8 +45,8 @@ import { unableToLearn } from './learners.ts';
 import { joined, named, partitionsPhrase, phrase, variants } from '../../common/text/phrase.ts';
 
 /**
- * Planning visits every partition. With up to this many partitions it runs in every step; with more, it runs less
- * often.
+ * Planning visits every partition. With up to this many partitions, it may run after every input to the coordinator.
+ * With more, it pauses between runs.
  */
 const PLANNED_EACH_STEP_MAX = 1_024;
 const PLANNED_PER_MS = 256;
@@ -204,7 +207,8 @@ const liveMember = (state: State, slave: SlaveId): Member | undefined => {
 };
 
 function found(state: State, steps: readonly (Step & { kind: 'found' })[]): void {
-  // Without a registered slave, the feature version of the first owners is not known (`membership/upgrade.ts`).
+  // Wait until a slave has registered. Before that, it is unknown which features the first owners' Piazza version
+  // supports (`membership/upgrade.ts`).
   if (steps.length === 0 || state.sessions.size === 0) return;
   const number = nextNumber(state);
   conclude(

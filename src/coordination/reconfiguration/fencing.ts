@@ -57,7 +57,8 @@ export function startFences(state: State, steps: readonly (Step & { kind: 'fence
     state.grows.delete(partition);
     // Every member has a whole failure timeout to answer before it is left out.
     const until = after(state.now, answerTimeoutMsOf(state));
-    // The partition is closed from here on, until the owner of the new configuration reports that it is open.
+    // The partition counts as closed (not serving clients) from here on, until the owner of the new configuration
+    // reports that it is serving.
     close(state, partition);
     state.serving.delete(partition);
     const isQuiesced = urgency === 'balance';
@@ -206,8 +207,8 @@ function isWaiting(state: State, { intention, answers, until }: FenceRound): boo
 }
 
 /**
- * Whether to stop waiting for a sick member because a healthy member has answered. A member that is only slow is still
- * waited for if the fence means to keep it (U4).
+ * Whether to stop waiting for a sick member (one with a bad disk or network) because a healthy member has answered. A
+ * member that is only slow is still waited for if it is to stay in the new configuration (U4).
  */
 function isPassedOver(
   state: State,

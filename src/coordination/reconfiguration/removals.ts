@@ -1,7 +1,8 @@
 /**
- * A partition's recorded past, used to detect slaves whose history has diverged after a rollback to snapshots (N6). It
- * consists of the log positions at which owners took over ("openings", `past-openings.ts`), the owners
- * (`past-owners.ts`) and, in this file, the members that failovers ("fences") have removed.
+ * A partition's recorded past. It serves to detect slaves whose history has diverged from the cluster's, because some
+ * hosts were restored from disk or VM snapshots (N6). It consists of the log positions at which owners took over
+ * ("openings", `past-openings.ts`), the owners (`past-owners.ts`) and, in this file, the members that failovers
+ * ("fences") have removed.
  *
  * Within one history, a removed member cannot know a newer configuration than the remaining members did, unless that
  * configuration only added a replica. This rule detects divergence even if the owner has not restarted, as when a
@@ -55,14 +56,14 @@ export interface FenceOutcome {
 const REMOVALS_MAX = 16;
 
 /**
- * How many openings after a restart are kept across all partitions. The total matters, since a failover rewrites the
- * record of every affected partition.
+ * The limit, across all partitions, on the recorded openings that followed a slave's restart. The total matters, since
+ * a failover rewrites the recorded past of every affected partition.
  */
 const STARTS_IN_ALL = 512;
 
 /**
- * A partition's recorded past after a fence. `starts`: the boot nonces of registered stores. `partitions`: the
- * cluster's partition count.
+ * A partition's recorded past after a fence. `starts`: for each registered store, the nonce that identifies the current
+ * run of its slave. `partitions`: the cluster's partition count.
  */
 export function pastAfter(
   past: Removals | undefined,
@@ -106,7 +107,8 @@ export function removalsAfter(
   result: Configuration,
   removed: readonly Removal[],
 ): Removals {
-  // A forfeit starts a new list, since it is unknown what the earlier members hold.
+  // If an operator has given up the partition's data (a forfeit), start a new list, since it is unknown what the
+  // earlier members hold.
   if (before === undefined || result.since === result.epoch)
     return { since: result.epoch, list: removed, wholeSince: result.epoch };
   const isOutdated = ({ store }: Removal): boolean =>

@@ -4,6 +4,10 @@
  *     slaves on the ring ─► placement ─┬─► returned slaves own later ──┬─► without slaves that step down ─► target
  *                                      └─► one partition: keep members ┘
  *
+ * With several partitions, a slave that returns after a failure is only a follower until a grace period ends. With a
+ * single partition, the current members are preferred to the ring's choice. Slaves that are shutting down ("stepping
+ * down") are left out.
+ *
  * Most cluster changes do not affect the ring, so the ring and the placement are cached. A join or departure updates
  * the ring incrementally, and a slave that only becomes suspect causes no new placement.
  */

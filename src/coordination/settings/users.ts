@@ -43,7 +43,10 @@ const namesDatabases = (users: Users, change: UsersChange): boolean =>
   change.kind === 'set' &&
   users.get(change.name)?.grants.some(({ databases }) => databases !== undefined) === true;
 
-/** Records in `declarers` that a client's change overrides the config files. ACL LOAD ends all earlier overrides. */
+/**
+ * Records that a client's change overrides the users that the servers' config files declare (`declarers`). ACL LOAD
+ * ends all earlier overrides.
+ */
 export function withDeclarers({ users }: State, changed: Shared, { kind }: UsersChange): Shared {
   if (kind === 'replace' && users.declarers !== undefined) {
     const { all, declarers } = loaded(users.all, users.declarers);

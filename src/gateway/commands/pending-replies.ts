@@ -1,4 +1,7 @@
-/** The commands that wait for a slave's reply. Passes each reply on to its ticket, and counts the errors among them. */
+/**
+ * The commands that wait for a slave's reply. Passes each reply on to the command's ticket (the handle through which
+ * its client is answered), and counts the error replies.
+ */
 import { causeOf, type UncertainReason } from '../../common/fault.ts';
 import { Numbered } from '../../common/util/numbered.ts';
 import { Failure, NO_LIST } from '../../common/reply.ts';
@@ -42,7 +45,7 @@ export class PendingReplies {
     ticket.answerRaw(namingCause(raw));
   }
 
-  /** Wraps the ticket of a flush. `ended` is called whatever the outcome. */
+  /** Wraps the ticket of a FLUSHALL or FLUSHDB, to count an UNCERTAIN reply. `ended` is called whatever the outcome. */
   flushing(ticket: Ticket, ended: () => void): Ticket {
     return after((reply) => {
       const cause = reply instanceof Failure ? causeOf(reply.text) : undefined;

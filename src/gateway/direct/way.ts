@@ -70,7 +70,8 @@ export class Way {
   }
 
   /**
-   * The transaction that wraps a read so that it can be retried (E12); undefined if the read is forwarded unwrapped.
+   * Wraps a read that follows unanswered writes in a transaction. The owner then caches its reply like a write's, so it
+   * can be resent after a failover (E12). Undefined if the read is to be forwarded unwrapped.
    */
   transactionFor(read: Queued): OwnerStep | undefined {
     if (!this.#reads.isNumbered(read.spec)) return undefined;
@@ -90,7 +91,10 @@ export class Way {
     };
   }
 
-  /** Records that the current command is forwarded, and wraps its ticket to track the reply. */
+  /**
+   * Records that the current command is forwarded. Wraps its ticket (the handle through which it is answered) to see
+   * when the reply arrives.
+   */
   forwarded(routed: Routed, ticket: Ticket): Ticket {
     const counted = this.direct?.forwarded(ticket) ?? ticket;
     const isWrite = 'write' in routed && routed.write;

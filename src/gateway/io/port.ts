@@ -98,7 +98,8 @@ export interface GatewayOptions {
   /** Whether gateways on other hosts also pose as this same standalone Redis. */
   readonly isOneOfSeveral?: boolean;
   /**
-   * The in-process interface to the slave `near`. If set, commands bypass the network while that slave is the owner.
+   * The in-process interface to the slave that `near` names. If set, commands bypass the network while that slave is
+   * the owner.
    */
   readonly local?: LocalSlave | undefined;
   /** The clock for TIME and the like. Default: the system's. */
@@ -117,7 +118,9 @@ export interface GatewayOptions {
   readonly configuration: Settings;
   /** The ACL users, shared with the other dispatchers of the process. */
   readonly accounts: Accounts;
-  /** The state of the data set as a whole, shared with the other dispatchers of the process. */
+  /**
+   * Whether a dump is being loaded or a live migration is under way. Shared with the other dispatchers of the process.
+   */
   readonly dataset: DatasetState;
   /** The process's script interpreter, if other dispatchers share it. */
   readonly scripts?: Interpreter;

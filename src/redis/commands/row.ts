@@ -12,9 +12,9 @@ import type { Read } from '../keyspace/data.ts';
 import type { BlockingRule } from '../blocking/rule.ts';
 
 /**
- * `read` and `write` work on a partition's data. `connection` needs only the client's connection, `cluster` the view,
- * and `server` what the process knows about itself. `ring` looks at all keys, `transaction` groups other commands, and
- * `pubsub` is for messages to clients.
+ * What a command needs. `read` and `write` work on a partition's data. `connection` needs only the client's connection,
+ * `cluster` the cluster topology, and `server` what the process knows about itself. `ring` covers the keys of all
+ * partitions, `transaction` groups other commands, and `pubsub` is for messages to clients.
  */
 export type CommandKind =
   'read' | 'write' | 'connection' | 'cluster' | 'server' | 'ring' | 'transaction' | 'pubsub';
@@ -71,7 +71,10 @@ export interface Row extends Omit<Writing, 'takes'> {
   readonly name: string;
   readonly kind: CommandKind;
   readonly summary: string;
-  /** The command's function. Only the kinds that can be part of a write have one: `read`, `write` and `ring`. */
+  /**
+   * The command's handler. Only the kinds that a partition's owner can run inside a transaction have one: `read`,
+   * `write` and `ring`.
+   */
   readonly run?: Run;
 }
 
@@ -98,7 +101,7 @@ export const write = (name: string, run: Write, summary: string, { takes, ...mor
   ...more,
 });
 
-/** A command whose function is in the gateway and the slave. */
+/** A command without a handler in its row, because the gateway and the slave each implement it. */
 export const command = (
   kind: Exclude<CommandKind, 'read' | 'write'>,
   name: string,

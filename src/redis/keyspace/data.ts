@@ -53,7 +53,7 @@ export interface Data extends Time {
   readonly databaseMap: DatabaseMap;
   /** Tracks hits, misses and uses of keys. Undefined where they are not tracked. */
   readonly lookups?: Lookups | undefined;
-  /** The stored key that a command means by this name. */
+  /** The stored key for a key name in the command's arguments. Unlike the name, it includes the database. */
   keyOf(name: Key): Key;
   /** The pages of large values, to which their entries point. */
   readonly pages: Pages;

@@ -2,9 +2,10 @@
  * The *weight* of a record is its size as counted by `maxmemory` and MEMORY USAGE. It approximates the memory that the
  * data would take in Valkey, so that the same limit holds the same amount of data.
  *
- * The weight is computed from the bytes of one record alone, and is not stored. A page does not say which type it
- * belongs to. So it counts as a listpack of its texts, and the key of a large collection adds the remaining overhead of
- * each element.
+ * The weight is computed from the bytes of one record alone, and is not stored. A large collection consists of its
+ * key's record, plus one record for each B+ tree page. A page does not say which data type it belongs to, so it is
+ * weighed as a listpack of its strings ("texts"). The type's remaining overhead per element is added to the weight of
+ * the key's record.
  *
  * Every record has a weight above 0, even a record from a later version of Piazza.
  */
@@ -132,8 +133,8 @@ const NUMBER_BYTES = [2, 2, 2, 3, 3, 4, 5, 5, 6, 6, 6, 10, 10, 10, 10, 10, 10, 1
 const DIGITS_MAX = NUMBER_BYTES.length - 1;
 
 /**
- * Used to recognize intset members on pages, where each follows a checksum (`pages/names.ts`). An intset gets large
- * enough to be paged only if its numbers have at least this many digits.
+ * The minimum number of digits at which a string on a page is taken for a member of an intset. With shorter numbers, an
+ * intset never gets large enough to be paged. On a page, each member is preceded by a checksum (`pages/names.ts`).
  */
 const LONG_DIGITS = 8;
 const CHECKSUM_BYTES = 4;

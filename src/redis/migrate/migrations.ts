@@ -65,8 +65,8 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
   }
 
   /**
-   * Starts a client's MIGRATE. Returns false for any other command, and for a gateway's MIGRATE, which is one step of a
-   * migration.
+   * Starts a client's MIGRATE. Returns false for any other command. It also does so for a MIGRATE sent by a gateway:
+   * the gateway runs that migration itself, and only asks the keys' owner for one of its steps.
    */
   takes(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
     const isTaken = spec.name === 'migrate' && !client.isServer;

@@ -21,7 +21,10 @@ import { putBytes } from '../../common/util/short-copy.ts';
 /** The minimum buffer size: enough for most commands, yet affordable for 10,000 connections with partial commands. */
 const GATHER_BYTES_MIN = 512;
 
-/** From this size on, the buffer grows by `GROWTH_MAX` if the item's expected size is known. */
+/**
+ * From this size on, the buffer grows by `GROWTH_MAX` if the size of the item (the command or reply being received) is
+ * known.
+ */
 const MUCH_BYTES = 64 * 1_024;
 const GROWTH_MAX = 16;
 
@@ -65,7 +68,8 @@ export class ByteWindow {
       this.end = chunk.length;
       return;
     }
-    // A chunk of the stream has no free space at its end, so this only ever writes to our own buffers.
+    // If `data` is a caller's chunk, it has no free space, and is replaced first. So only our own buffers are ever
+    // written to.
     const isMostlyUsed = this.start > Math.max(HUGE_BYTES, this.length);
     if (isMostlyUsed || this.end + chunk.length > this.data.length) this.#move(chunk.length, expected);
     this.data.set(chunk, this.end);

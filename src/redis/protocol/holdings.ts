@@ -7,9 +7,10 @@
  * Commands are counted as they arrive. Unread answers are summed only after a good amount has been added, since most
  * are read at once, and exact counting would cost more than answering.
  *
- * Among the connections from other servers ("links"), the one with the most unread answers is exempt. Even if it reads
- * quickly, a single batch can produce large answers for many of its clients before they are counted. Instead, no
- * further commands are taken from that link until it has read those answers.
+ * A "link" is a connection on which another server forwards the commands of many clients. The link with the most unread
+ * answers is exempt from the limit on them: even if it reads quickly, a single batch can produce large answers for many
+ * of its clients before they are counted. Instead of disconnecting that link, the server takes no further commands from
+ * it until it has read those answers.
  */
 export interface Holder {
   /** Undefined if the client has not logged in. */

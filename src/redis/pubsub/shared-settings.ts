@@ -18,7 +18,7 @@ interface Versioned {
   readonly value: string;
 }
 
-/** The kinds of mesh items that `SharedSettings` handles. */
+/** The kinds of server-to-server messages ("items") that `SharedSettings` handles. */
 export const SETTING_KINDS: readonly string[] = ['setting', 'events', 'rewrite'];
 
 const UNSET: Versioned = { version: 0, value: '' };

@@ -5,6 +5,9 @@
  *               ▲         │
  *               └─ rewind ┘  the link has changed
  *
+ * A *receipt* lets a publisher wait for the peers' acknowledgements, and counts the subscribers reached. If the
+ * connection to the peer is replaced, `rewind` makes the queue resend all unacknowledged items.
+ *
  * The queue does no I/O, and does not interpret the items.
  */
 import { Deque } from '../../common/util/deque.ts';

@@ -12,7 +12,10 @@
 import { type Reply, Simple } from '../../common/reply.ts';
 
 export interface Step {
-  /** The token is the same in all steps of one command, so a cursor recognises a repetition. */
+  /**
+   * The token is the same in all steps of one command, so that a search cursor (FT.CURSOR) can tell a resent step from
+   * a new command.
+   */
   readonly token: string;
   /** The `progress` of the last interim reply; empty in the first step. */
   readonly progress: string;

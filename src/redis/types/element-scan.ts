@@ -26,8 +26,8 @@ interface Scanned<Item> extends Elements {
 }
 
 /**
- * Runs a scan command. `open` is called at the point where Redis looks up the key. MATCH applies to the first text of
- * each row.
+ * Runs a scan command. `open` is called at the point where Redis looks up the key. `rowOf` gives an element's strings
+ * in the reply. MATCH applies to the first of them, the field or member.
  */
 export function scanOf<Item>(
   [name = EMPTY, , cursor = EMPTY, ...words]: readonly Buffer[],

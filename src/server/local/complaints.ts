@@ -1,4 +1,7 @@
-/** The settings that cannot be combined with `--local`. All other settings are passed on to each machine. */
+/**
+ * The settings that cannot be combined with `--local`, which runs a whole cluster on this host. All other settings are
+ * passed on to each of its servers.
+ */
 import { PORT_MAX } from '../../common/address.ts';
 import { serverSettings } from '../../common/config/server-settings.ts';
 import type { Setup } from '../config/setup.ts';

@@ -23,7 +23,9 @@ export class ConnectionRouter implements RespHandler {
   readonly #slave: RespHandler;
   #gateway: RespHandler | undefined;
   #takesReaders = false;
-  /** Clients that wait until the cluster is known. Undefined if clients need not wait. */
+  /**
+   * The clients whose commands are held back at startup, until `admit` is called. Undefined if clients need not wait.
+   */
   #early: Set<RespConnection> | undefined;
   readonly #clients = new Map<RespConnection, RoutedClient>();
   #isDismissing = false;

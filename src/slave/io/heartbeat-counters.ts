@@ -3,8 +3,8 @@
  * main loop is busy or stuck, and neither thread wakes the other.
  *
  * The worker writes `answeredAt` and `busyAt`; the main loop writes all other fields. Each field is atomic (64 bits),
- * but the fields of one heartbeat need not be from the same moment. The cells of `common/progress.ts` follow the
- * fields.
+ * but the fields of one heartbeat need not be from the same moment. After these fields, the same memory holds the
+ * progress counters that tell long work from a hang (`common/progress.ts`).
  */
 import { PROGRESS_CELLS } from '../../common/progress.ts';
 

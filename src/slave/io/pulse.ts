@@ -41,8 +41,8 @@ export interface PulseFacts {
 }
 
 /**
- * The number of watchdog checks per heartbeat if replicas elect their owner (`raft`). They must learn that the owner is
- * busy before its leases expire.
+ * How many times per heartbeat the worker thread checks whether the main loop is busy, if replicas elect their owner
+ * (`raft`). The other replicas must learn that the owner is merely busy before its leases expire.
  */
 const LOOKS_FOR_ELECTIONS = 4;
 

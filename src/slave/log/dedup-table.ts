@@ -9,13 +9,14 @@
  * part of the partition's state. Each log entry says how the dedup entries change with it (E3), and they are stored and
  * copied together with the table (E6).
  *
- * A client may number its writes, too (`PIAZZA ONCE`). Each such write counts as a new *start* (incarnation) of the
- * client, so the client's dedup entry holds only the last write. Clients' start numbers are higher than any gateway's.
+ * A writer's *start* number identifies its incarnation, and a higher start replaces the writer's dedup entry. A client
+ * may number its writes, too (`PIAZZA ONCE`). Each such write counts as a new start of the client, so the client's
+ * dedup entry holds only the last write. Clients' start numbers are higher than any gateway's.
  *
- * The answer to `GETDEL` is all that is left of the value. Such answers are also kept in the gateway's *reply cache*
- * until the gateway confirms them (`PIAZZA HEARD`, E10). The reply cache is stored as an extra dedup entry. To drop
- * answers, that entry is rewritten under a higher start number with only the remaining answers. So all replicas drop
- * them at the same log entry, even slaves of the previous version.
+ * After a `GETDEL`, the answer is the only copy of the value. The partition also keeps such answers in a *reply cache*
+ * for each gateway, until that gateway confirms them (`PIAZZA HEARD`, E10). The reply cache is stored as an extra dedup
+ * entry. To drop answers, that entry is rewritten under a higher start number with only the remaining answers. So all
+ * replicas drop them at the same log entry, even slaves of the previous version.
  *
  *     GETDEL 7, 8, 9     reply cache, start 1   7: "a"   8: "b"   9: "c"
  *     HEARD 8            reply cache, start 2   9: "c"
@@ -100,7 +101,10 @@ export interface Kept {
 
 export const nothingKept = (): Kept => ({ clients: 0, replyCaches: 0, longClients: 0, longReplyCaches: 0 });
 
-/** The fixed overhead of a kept answer. It also keeps the number of answers in a reply cache within 16 bits. */
+/**
+ * The bytes charged for each kept answer on top of its length. With `KEPT_BYTES_MAX`, this also keeps the number of
+ * answers in a reply cache within the 16 bits of its encoding.
+ */
 const ANSWER_COST = 300;
 
 /** The maximum number of gateways with a dedup entry. In some clusters every slave runs a gateway. */
@@ -123,7 +127,10 @@ export const onceOfClient = ({ writer, number }: { writer: string; number: numbe
 export const costToKeep = (once: Once, bytes: number): number =>
   bytes <= ANSWER_BYTES_MAX && isOfClient(once) ? 0 : bytes + ANSWER_COST;
 
-/** Also true for reply caches, which slaves of the previous version treat as clients. */
+/**
+ * Whether a start number is a client's rather than a gateway's. Also true for reply caches, which slaves of the
+ * previous version treat as clients.
+ */
 const isOfClient = ({ start }: Pick<Once, 'start'>): boolean => start >= CLIENTS_FROM;
 
 /** The lowest start number of a reply cache. A client's write number has at most 13 digits, so clients stay below. */
@@ -245,8 +252,8 @@ export class DedupTable {
   }
 
   /**
-   * Resets the reply cache for a restarted writer, whose numbers begin anew. Followers would ignore answers below the
-   * old `done`.
+   * Resets the reply cache for a restarted writer, whose write numbers begin anew. Without the reset, followers would
+   * ignore new answers numbered below the old cache's `done`.
    */
   #restartReplyCache(writer: WriterId, at: Stamp): DedupEntry {
     const replyCache = this.#nextReplyCache(writer, at);
@@ -463,8 +470,8 @@ export class DedupTable {
     if (before === undefined || first === undefined || first > upTo) return false;
     const { numbers, answers, done, longBytes } = before;
     const firstLeft = placeAfter(numbers, upTo);
-    // The remaining answers are logged again. For long answers, wait until at least as many bytes are dropped as
-    // remain.
+    // Restarting the cache writes the remaining answers to the log again. To limit that cost for long answers, wait
+    // until at least as many bytes are dropped as remain.
     const left = answers.slice(firstLeft).filter(isLong);
     if (2 * left.reduce((sum, { length }) => sum + length, 0) > longBytes) return false;
     const replyCache = this.#nextReplyCache(writer, at);
@@ -513,7 +520,10 @@ function placeAfter(numbers: readonly number[], number: number): number {
   return place;
 }
 
-/** Also matches a script's OK. Gateways confirm neither kind of OK. */
+/**
+ * Compares by text, so that an OK returned by a script matches too. An OK must not be cached, because gateways never
+ * confirm it.
+ */
 const isOk = (reply: Reply): boolean => reply instanceof Simple && reply.text === OK.text;
 
 const NO_NUMBERS: readonly number[] = [];

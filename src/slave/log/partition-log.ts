@@ -131,7 +131,8 @@ export class PartitionLog {
     const count = Math.min(seq, this.#end.seq) - this.#base.seq;
     if (count <= 0) return;
     this.#base = this.#positionAt(this.#base.seq + count);
-    // `#end` may be an `Entry`, which would keep its slab in memory.
+    // If the log is now empty, drop the references to its last `Entry`, which would keep the large buffer that contains
+    // it in memory.
     if (this.#base.seq === this.#end.seq) {
       this.#end = this.#base;
       this.#last = undefined;

@@ -1,6 +1,6 @@
 /**
- * The write-ahead log on disk, with group commit: one record for each event-loop tick (turn), with the entries of all
- * partitions that the turn touched.
+ * The write-ahead log on disk, with group commit. An *entry* belongs to one partition's replicated log. A *record* is
+ * the unit written to disk: it holds the entries of all partitions from one event-loop tick (turn).
  *
  * This file tracks the records. The oldest record is dropped once all its entries are durable in the tables, and the
  * log exceeds the size retained for returning replicas. `recovery.ts` reads the records back.

@@ -6,8 +6,9 @@
  *
  * Invariants
  *   1. A replica accepts entries only from its source in the adopted configuration, and never while it is fenced.
- *   2. After reporting the end of its log (`position`), a follower accepts no append until the source has answered
- *      with the correct end (`level`). So a late or duplicate `level` truncates nothing that was acknowledged.
+ *   2. To catch up, a follower reports where its log ends in a `position` message. The source answers with `level`
+ *      messages, which carry the missing entries and the correct end. The follower accepts no append in between, so a
+ *      late or duplicate `level` truncates nothing that was acknowledged.
  */
 import type { Epoch, SlaveId } from '../../common/ids.ts';
 import {
@@ -92,7 +93,10 @@ export function onProbe(replica: Replica, { from, sentAt }: Sent, item: ProbeIte
   });
 }
 
-/** Handles a `level` message: merges its entries and, if it gives the log's end, truncates there and is in sync. */
+/**
+ * Handles a `level` message, and merges its entries into the log. If the message says where the log must end, the log
+ * is truncated there, and the follower is in sync.
+ */
 export function onCatchUp(replica: Replica, from: SlaveId, item: CatchUpItem, host: Host): void {
   const { role } = replica;
   if (role.kind !== 'follower' || role.catchUpRound !== item.round || !isOfSource(replica, from, item, host))
@@ -182,8 +186,8 @@ export function onAppend(
   if (taken.length === 0) return;
   whenDurable(host, () => {
     for (const { replica, item, learning } of taken) {
-      // The copy may have restarted in the meantime, even from the same owner and under the same epoch. Then these
-      // entries are gone.
+      // A learner's resync may have restarted in the meantime, even from the same owner and under the same epoch. Then
+      // these entries are gone.
       if (learningOf(replica) !== learning) continue;
       const durable = { seq: item.entry.seq, epoch: item.epoch, echo: message.sentAt };
       if (replica.role.kind === 'learner')

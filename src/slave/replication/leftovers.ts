@@ -1,6 +1,7 @@
 /**
- * Deletes the records of tables that were wiped or flushed (`tables/generations.ts`). Only one deleting commit runs at
- * a time, so that checkpoints can run in between. A slave with a damaged store deletes nothing (K2).
+ * Deletes the records of tables that were replaced with empty ones, because the local replica was dropped or a flush
+ * command ran (`tables/generations.ts`). Only one deleting commit runs at a time, so that checkpoints can run in
+ * between. A slave with a damaged store deletes nothing (K2).
  */
 import { clearingJob, deletionsOf, type Slice } from '../tables/clearing.ts';
 import type { Leftovers } from '../tables/tables.ts';
@@ -24,8 +25,8 @@ export const leftoverRecordsOf = (replicas: readonly (Replica | undefined)[]): n
 
 function clearNext(host: Host): void {
   const { obsolete, tables, out, limits } = host;
-  // First clear a table whose id the partition already reuses, since checkpoints wait for it. Otherwise take the
-  // smallest, to free an id soon.
+  // Table ids are reused. First clear an old table whose id its partition's current table already has, since that
+  // table's checkpoints wait for the deletion. Otherwise take the smallest table, to free an id soon.
   obsolete.sort((a, b) => a.leftovers.records - b.leftovers.records);
   const next = obsolete.find(({ replica, leftovers }) => replica.table.id === leftovers.id) ?? obsolete[0];
   if (next === undefined || host.damage !== undefined) return;

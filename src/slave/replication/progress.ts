@@ -1,4 +1,7 @@
-/** The replication progress and lease state that a replica tracks for each other member, and an owner for a learner. */
+/**
+ * The replication progress and lease state that a replica tracks for each other member of its partition. An owner also
+ * tracks them for a learner (a new replica that is being built).
+ */
 import { type Instant, NEVER } from '../../common/time.ts';
 import type { Member } from '../../common/view.ts';
 import type { PositionItem } from '../peers/messages.ts';

@@ -5,7 +5,9 @@
  *       ▲                                                     │                            │
  *       └───────────── a configuration without this slave ────┴────────────────────────────┘
  *
- * Only `hard-state.ts` changes a replica's role. A fence keeps the role, but stops all its activity (`atRest`).
+ * A *configuration* is the partition's epoch and member list. A learner becomes a follower by adopting a configuration
+ * that includes it. Only `hard-state.ts` changes a replica's role. A *fence*, which ends the current epoch, keeps the
+ * role but stops all its activity (`atRest`).
  */
 import type { Throttle } from '../migration/throttle.ts';
 import type { ColdRanges } from '../tables/cold-ranges.ts';
@@ -48,9 +50,15 @@ export interface Learner {
 
 export interface Follower {
   readonly kind: 'follower';
-  /** Whether the sending member has confirmed the log's end. Until then the follower accepts no entries or reads. */
+  /**
+   * Whether the follower's source (the member that sends it the log) has confirmed where the follower's log must end.
+   * Until then the follower accepts no entries or reads.
+   */
   isInSync: boolean;
-  /** The number of `position` messages sent. Each has its own round number, even if a probe came twice. */
+  /**
+   * The number of `position` messages sent. Such a message answers a probe by saying where this log ends. Each has its
+   * own round number, even if a probe came twice.
+   */
   rounds: number;
   /** The round of the `position` that the source has not answered yet. */
   catchUpRound: number | undefined;
@@ -94,13 +102,13 @@ export interface Owner {
   clearing?: Clearing | undefined;
   /** Created by the first WATCH, and dropped when the log changes other than by this owner's writes (W12). */
   watchedKeys: WatchedKeys | undefined;
-  /** Created when a client migrates a key, and dropped together with `watchedKeys`. */
+  /** The keys that were dumped for MIGRATE. Created on first use, and dropped together with `watchedKeys`. */
   dumpedKeys: DumpedKeys | undefined;
   /** Undefined until a client blocks. */
   waiters: Waiters | undefined;
 }
 
-/** A pass over the keys of a discarded database (`slave/discarded.ts`). */
+/** A background pass that deletes the keys of a database after FLUSHDB (`slave/discarded.ts`). */
 export interface Clearing {
   readonly database: number;
   /** The store key at which the pass continues. */
@@ -134,12 +142,15 @@ export interface Grow {
   /** The last sequence number sent to the learner. New entries are streamed to it only once it has caught up. */
   sent: number;
   stage: 'copying' | 'catching-up' | 'adopting';
-  /** The number of the part that is under way; -1: the learner has not begun. */
+  /** The table is copied in parts. This is the number of the part in flight, or -1 if the learner has not begun. */
   part: number;
   from: Buffer | undefined;
   next: Buffer | undefined;
   isLastPart: boolean;
-  /** The scrub of the owner's table that began after the last part. Undefined before that, or if none is needed. */
+  /**
+   * The check of the owner's table for corruption, which begins after the last part is copied. Undefined before that,
+   * or if no check is needed.
+   */
   check: TableScrub | undefined;
   /** When `check` last made progress. */
   checkedAt: Instant;
@@ -152,7 +163,10 @@ export interface Grow {
   streamedAt: Instant;
   /** When the learner last made progress. */
   progressAt: Instant;
-  /** When the learner last said that it withholds its acknowledgement. */
+  /**
+   * When the learner last said that it is withholding its acknowledgement, so that the owner waits for the learner's
+   * disk.
+   */
   withheldAt: Instant;
   /** New writes are held back until then, so that a steady stream of them cannot keep the learner behind (G1). */
   heldBackUntil: Instant | undefined;
@@ -175,7 +189,10 @@ export interface Learning {
    */
   next: number;
   saved: number;
-  /** The echo of the acknowledgement that the learner is withholding (`migration/flow-control.ts`). */
+  /**
+   * Set while the learner withholds an acknowledgement to slow the owner down: the owner's send time, which that
+   * acknowledgement will echo (`migration/flow-control.ts`).
+   */
   withheldEcho?: number | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The notifications ("news") that a request produces (`replication/key-changes.ts`): its keyspace events and, if its
- * server has marked it for CLIENT TRACKING, a report that it ran (M10).
+ * The notifications ("news") that a request produces (`replication/key-changes.ts`). These are its keyspace events and,
+ * if the client's server has tagged the request with an id for CLIENT TRACKING (a `Mark`), a report that it ran (M10).
  */
 import { key } from '../../common/ids.ts';
 import { type KeyChange, RAN, WAITS } from '../../common/key-change.ts';

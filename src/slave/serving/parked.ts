@@ -4,7 +4,7 @@
  *     held back      while a learner catches up, a leadership transfer begins, or too much is on its way to the followers
  *     resting        after a slice of slow commands (`redis/scripting/rest.ts`), and in the pauses of a long script
  *     no room        until more is evicted (`eviction/eviction.ts`)
- *     not yet sure   while others are asked whether this slave may still answer (`authority.ts`)
+ *     not yet sure   until other servers confirm that this slave may still answer requests (`authority.ts`)
  *
  * A parked request has had no effect, so on timeout it gets a definite error (W2).
  */

@@ -6,7 +6,8 @@
  *                             └─ uncertain, or this slave dies ─► the channels' subscribers are disconnected
  *
  * The messages are not logged, so a new owner cannot send them. Their channels are therefore announced to the other
- * servers before the commit.
+ * servers before the commit. If the messages are then lost, those servers disconnect the channels' subscribers, so that
+ * no subscriber misses a message unknowingly.
  */
 import { isUncertain } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';

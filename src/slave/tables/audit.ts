@@ -44,7 +44,10 @@ export interface Counted {
   readonly count: number;
   readonly digest: number;
   readonly bytes: number;
-  /** See `PagedKeys.names`. */
+  /**
+   * The keys that hold a paged collection or a hash with expiring fields (`paged-keys.ts`). Undefined if there are too
+   * many to list.
+   */
   readonly paged: readonly Key[] | undefined;
 }
 

@@ -1,7 +1,9 @@
 /**
- * Stores the dedup table entries that have long cached replies. All other dedup entries are part of the table's
- * checkpoint record (its sum), which every checkpoint rewrites. Long entries have their own records, which a checkpoint
- * writes only if they have changed.
+ * Stores the dedup table entries that have long cached replies. A dedup entry holds the completed writes of one writer
+ * (a gateway or client) and their replies, so that retries are recognized.
+ *
+ * Short entries are part of the table's checkpoint record (its sum), which every checkpoint rewrites. Each long entry
+ * has its own record, which a checkpoint writes only if it has changed. Its key and value are:
  *
  *     the key of the sum │ writer          u32 checksum │ dedup entry (`log/dedup-lines.ts`)
  */
@@ -36,7 +38,8 @@ export const longDedupEntriesSpan = (id: TableId): Span => ({
 });
 
 /**
- * The version includes the number of answers, because a new replica may get older answers from a later snapshot part.
+ * A text that changes whenever the dedup entry does. It includes the number of cached replies, because a replica that
+ * is receiving a snapshot may gain older replies while `start` and `done` stay the same.
  */
 const versionOf = ({ start, done, numbers }: Lines): string => `${start} ${done} ${numbers.length}`;
 

@@ -25,8 +25,9 @@ function historyRefusalsIn(events: readonly ClusterEvent[]): ReadonlyMap<string,
 }
 
 /**
- * Whether the refusal concerns this process. After a `forget`, a `piazza-server` that is still in `--servers` is listed
- * without a slave, and is matched through its server or address.
+ * Whether the refusal concerns the process in this status report. A `piazza-server` that was removed with `forget` but
+ * is still in `--servers` has no `slave` in its report. It is matched by the slave id that its coordination server
+ * names, or by its address.
  */
 const isAbout = ({ slave, server, machine }: NamedReport, refusal: ClusterEvent): boolean =>
   slave === undefined

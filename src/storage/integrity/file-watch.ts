@@ -1,9 +1,10 @@
 /**
  * Periodically checks that a store's files are intact, so that a restart would succeed (I14).
  *
- * Each new WAL segment starts with a copy of all records except log records (`wal/records.ts`), so starting a new
- * segment repairs a damaged one. If the damaged segment holds log records, the store's owner is asked to delete them.
- * Damage is reported only if they still exist at the next check.
+ * The WAL holds log records, which are needed only for recovery, and small records, which are also kept in memory
+ * (`wal/records.ts`). Each new WAL segment starts with a copy of all small records, so starting a new segment repairs
+ * damage to those. If a damaged segment also holds log records, the store's user is asked to checkpoint and delete
+ * them. Damage is reported only if they still exist at the next check.
  */
 import type { EventLoop } from '../platform.ts';
 import { runTask, type Task } from '../task.ts';
@@ -102,7 +103,7 @@ export class FileWatch {
 
   *#reportNeeded(): Task {
     if (this.#damaged.length === 0) return;
-    // A segment is free only after a flush that began after the deletion.
+    // A segment counts as needed until the deletion of its log records is durable, so flush first.
     yield* this.#store.flush();
     const needed = this.#damaged.splice(0).find(({ part }) => part.isNeeded());
     if (needed === undefined) return;

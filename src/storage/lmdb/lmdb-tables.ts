@@ -149,8 +149,9 @@ export class LmdbTables implements TableStore {
   }
 
   /**
-   * Whether the next start may defer the check of these tables. True from half of `checkedBytesMax`, so that the
-   * metadata needed for such a start is written before the tables reach that size.
+   * Whether the tables are so large that the next startup may leave their integrity check to a background thread. True
+   * from half of `checkedBytesMax`, so that the metadata needed for such a startup is written before the tables reach
+   * that size.
    */
   get isLarge(): boolean {
     return this.bytes > this.#parts.limits.checkedBytesMax / 2;
@@ -289,8 +290,8 @@ export class LmdbTables implements TableStore {
   }
 
   /**
-   * A snapshot of damaged tables. Only the transaction under way can still commit, and it does not overwrite this
-   * version.
+   * A snapshot of damaged tables, read directly from the file. It needs no LMDB read transaction to pin its pages: only
+   * the write transaction under way can still commit, and that one does not overwrite them.
    */
   #fileSnapshot(reader: CheckedTree): StoreSnapshot {
     return {
@@ -400,7 +401,10 @@ export class LmdbTables implements TableStore {
     this.#end(() => headsOf(changes));
   }
 
-  /** Runs jobs as one transaction in the thread, provided that all their reads agree with the index. */
+  /**
+   * Runs jobs as one transaction in the worker thread. Their reads are first checked against the in-memory key index,
+   * so that nothing is written on the basis of a damaged page.
+   */
   *#run(jobs: readonly Job[]): Task {
     const thread = this.#thread;
     invariant(thread !== undefined, 'jobs have a thread');

@@ -24,7 +24,10 @@ export interface Lmdb {
   readonly thread: JobRunner | undefined;
   /** Starts a thread that checks the current version of the tables. Set only if they were not checked at startup. */
   readonly startCheck: StartCheck | undefined;
-  /** An empty file for the before-images of a long snapshot. */
+  /**
+   * Opens an empty file in which a long-lived snapshot keeps the old values (before-images) of keys that are
+   * overwritten.
+   */
   openImages(): Images;
   /** The error that put LMDB into its fatal state (`MDB_PANIC`), if any. */
   panic(): Task<StoreFailure | undefined>;
@@ -78,7 +81,7 @@ export interface CheckedFile {
   checkRest(): void;
 }
 
-/** The log as versions before format 3 kept it, inside LMDB (`io/earlier-layout.ts`). */
+/** The write-ahead log as Piazza kept it before storage format 3: inside LMDB (`io/earlier-layout.ts`). */
 export interface EarlierRecords {
   readonly hasJournals: boolean;
   records(): Records | undefined;
@@ -87,14 +90,20 @@ export interface EarlierRecords {
   writeBack(records: Records): void;
 }
 
-/** How far reads may rely on LMDB (`integrity/table-reads.ts`). */
+/**
+ * How reads from LMDB are verified (`integrity/table-reads.ts`). `hasIndex`: there is an in-memory key index to check
+ * them against. `isSuspect`: the tables are damaged or unchecked, so reads avoid LMDB's own code.
+ */
 export interface Trust {
   readonly hasIndex: boolean;
   readonly isSuspect: boolean;
 }
 
 export interface JobAnswer {
-  /** The keys that were read or written (`key-heads.ts`). A read lists none if there is no index. */
+  /**
+   * The keys that the job read or wrote, with their records' checksums, for the in-memory key index (`key-heads.ts`). A
+   * read lists no keys if there is no such index.
+   */
   readonly heads: Uint8Array;
   readonly results?: readonly unknown[];
   /**
@@ -106,7 +115,10 @@ export interface JobAnswer {
 
 /** The thread that runs `jobs.ts`. */
 export interface JobRunner {
-  /** Whether an upgrade has replaced the thread's program. If so, the thread is never started. */
+  /**
+   * Whether an upgrade has replaced the thread's program file since this process started. If so, the thread is never
+   * started.
+   */
   readonly isOutdated: boolean;
   /**
    * The thread's progress counter. Undefined while a transaction is retried on a full disk, since retries are not

@@ -56,8 +56,8 @@ const isFlushMark = (from: Buffer, to: Buffer): boolean =>
 
 /**
  * Whether a log that ends at `end` lacks commits that `mark` says were durable. Sequence numbers are compared only
- * within a segment, because they restart after a downgrade. A later segment's head already states which earlier commits
- * it needs.
+ * within one WAL segment, because they restart after a downgrade. If the log ends in a later segment than the mark, no
+ * check is needed here: that segment's header states which earlier commits must exist.
  */
 export const endsBefore = (end: FlushMark, mark: FlushMark): boolean =>
   end.number === mark.number ? end.sequence < mark.sequence : end.number < mark.number;

@@ -1,5 +1,5 @@
 /**
- * The records that a store keeps in memory.
+ * The key-value records of a write-ahead log store that are kept in memory.
  *
  * There are two kinds of records. *Small records* always stay in memory, and are read from there. *Log records* are
  * needed only for recovery at the next start. Their keys share a reserved first letter, are written in ascending order,
@@ -57,7 +57,7 @@ export class Records {
     for (const [name, value] of this.#known) yield { kind: 'put', key: keyOf(name), value };
   }
 
-  /** All small records, for the head of a segment. */
+  /** All small records. Each new segment file of the WAL begins with a copy of them. */
   *small(): IterableIterator<Put> {
     for (const put of this.all()) if (!this.isOfLog(put)) yield put;
   }

@@ -16,7 +16,10 @@ export interface SpoolReader {
   readonly replicationId: string;
   /** The keys last passed to `keepStaleKeys`, even by an earlier run. */
   staleKeys(): Promise<readonly Key[]>;
-  /** Stores the names of the stale keys, and resolves when they are durable. Calls must not overlap. */
+  /**
+   * Stores the names of the stale keys: those that must be copied from the source, because a command on them was not
+   * applied. Resolves when the names are durable. Calls must not overlap.
+   */
   keepStaleKeys(keys: readonly Key[]): Promise<void>;
   /**
    * Yields the dump from its start, without `$…` or an end mark. Waits for bytes that have not arrived yet, and ends

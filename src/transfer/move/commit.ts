@@ -1,6 +1,6 @@
 /**
- * The commit of a cut-over, which lets the target Piazza accept writes. If it fails after the command was sent, the
- * outcome is unknown.
+ * Commits the cut-over of a move (a live data migration): sends the command that lets the target Piazza cluster accept
+ * writes. If an error occurs after that command was sent, the outcome is unknown.
  */
 import type { Context } from '../context.ts';
 import { AbortedError, PiazzaError } from '../../client/errors.ts';
@@ -24,7 +24,7 @@ export class UnknownCommitError extends PiazzaError {
 const reasonOf = (error: PiazzaError): string =>
   error instanceof AbortedError ? 'the cluster has not answered in time' : error.message;
 
-/** Ends the move at a Piazza. @throws UnknownCommitError, or another PiazzaError if nothing was done. */
+/** Ends the move at the target cluster. @throws UnknownCommitError, or another PiazzaError if nothing was done. */
 export async function endMove(piazza: Context, id: string, withinMs: number): Promise<void> {
   const order = { isSent: false };
   try {

@@ -51,7 +51,10 @@ export interface PagedStream {
 
 type Facts = ReadonlyMap<string, Reply>;
 
-/** Returns undefined if the stream needs DUMP: it has idempotent producers, or XINFO is refused. */
+/**
+ * Starts reading a stream in pages. Returns undefined if it must be read with DUMP instead: it has state for idempotent
+ * XADD (its "producers"), or XINFO is refused.
+ */
 export async function pagedStreamOf(
   database: Database,
   key: Key,

@@ -26,8 +26,8 @@ const REPORTED_BYTES_MAX = 96 << 20;
 const CROWDED_SHARE = 1 / 8;
 
 /**
- * Scanned keys are collected up to this share of the limit, about 20,000 keys, so that each partition gets many at
- * once.
+ * Keys found by a scan are batched up to this share of `REPORTED_BYTES_MAX` (about 20,000 keys), so that each write to
+ * a partition of the target carries many keys.
  */
 const SCANNED_SHARE = 1 / 64;
 

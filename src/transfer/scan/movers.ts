@@ -1,4 +1,7 @@
-/** Builds a `ScanMover` with its source and target, for `move-in` and for `move-out`. */
+/**
+ * Builds a `ScanMover`, which migrates live data by scanning and copying keys, with its source and target. Used by
+ * `move-in` and `move-out`.
+ */
 import type { Context } from '../context.ts';
 import { MoveApi } from '../cluster/move-api.ts';
 import { withSignal } from '../tasks.ts';
@@ -14,7 +17,7 @@ import { StoreDestination } from './store-destination.ts';
 import { StoreSource } from './store-source.ts';
 
 interface MoversOptions {
-  /** If the target is a Piazza, this move must have begun there. */
+  /** The id of the migration. A target that is a Piazza cluster must already have begun a move with this id. */
   readonly moveId: string;
   /** Patterns of keys to leave out, as in KEYS. */
   readonly skip: readonly string[];
@@ -79,8 +82,8 @@ const moverOf = ({ world }: Context, { skip, say }: MoversOptions, open: OpenEnd
   new ScanMover({ open, world, say, isSkipped: skipping(skip) });
 
 /**
- * Binds the API to `signal`, so that it stops retrying before a reconnect. Otherwise an old write could land after
- * newer writes.
+ * Opens a cluster's move API, bound to `signal`, so that its retries stop before the mover reconnects to source and
+ * target. Otherwise a write from before the reconnect could land after newer writes.
  */
 const targetOf = (context: Context, signal: AbortSignal): Promise<MoveApi> =>
   MoveApi.open(withSignal(context, signal));

@@ -47,8 +47,8 @@ export async function* pagesOf(
 }
 
 /**
- * Where to start reading a database. If it is already done, only its last page is needed, which may name the other
- * databases.
+ * Where to start reading a database. If an interrupted attempt has already read all of it, start at its last slot: only
+ * the last page is needed, since that page may list the other databases.
  */
 function startOf({ index, partitions, after }: Source, database: number): Words {
   const { first, last } = slotsOf(partition(index), partitions);

@@ -5,7 +5,11 @@
  *           ▲                                          │ GONE: another slave owns it now, or the snapshot has ended
  *           └─────── the partition once more ◄─ torn ◄─┘
  *
- * A transaction may have keys in any slots and databases of its partition. So all of a partition comes from one snapshot.
+ * A partition's records are followed by the marker `whole` if the partition is complete, or by `torn` if its snapshot
+ * was lost midway (the slave answered GONE) and it must be read again.
+ *
+ * A transaction may have keys in any slots and databases of its partition. So all of a partition comes from one
+ * snapshot.
  */
 import { RefusedError } from '../../client/errors.ts';
 import type { KeyRecord } from '../../common/key-record.ts';

@@ -16,7 +16,10 @@ const ANSWER_MS = 6_000;
 const FRAME_MS = 16;
 const TRAILS_MAX = 2;
 
-/** A search starts its replay this many simulated milliseconds before the failure. */
+/**
+ * After `search` has found a failed correctness check, its replay starts this many simulated milliseconds before the
+ * failure.
+ */
 const LEAD_MS = 2_000;
 
 export class Lab {

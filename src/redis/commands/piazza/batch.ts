@@ -1,6 +1,7 @@
 /**
  * Parses `PIAZZA APPLY id source partition from to commands…`, for both the gateway and the partition owner. The
- * command applies one batch of a live data migration (a "move"), and advances its offset from `from` to `to`.
+ * command applies one batch of a live data migration (a "move"). The partition records an offset that says how much of
+ * the source it has applied, and the batch advances that offset from `from` to `to`.
  */
 import type { Partition } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';

@@ -16,8 +16,8 @@ export function commandIn(args: readonly Buffer[]): readonly Buffer[] {
 }
 
 /**
- * Whether the next argument may be the payload of `RESTORE key ttl`. A wrapped command's name is not checked, since it
- * may have been renamed.
+ * Whether the argument that follows `words`, a partly parsed command, may be the payload of `RESTORE key ttl payload`.
+ * A wrapped command's name is not checked, since `rename-command` may have changed it.
  */
 export function precedesPayload(words: readonly Buffer[], isCarried = false): boolean {
   const command = commandIn(words);

@@ -1,7 +1,7 @@
 /**
- * The insertion order of a hash or a set that Redis would keep as a listpack. The pages sort its elements by checksum
- * (`names.ts`). So a second tree has a short row for each element, at the same position: a number that grows with each
- * new element.
+ * Preserves the insertion order of a hash or set that Redis would keep as a listpack, and so would list in that order.
+ * Piazza's B+ tree pages sort the elements by checksum (`names.ts`). So a second tree, `arrivals`, has a short row for
+ * each element, at the same position: a number that grows with each new element.
  *
  *     elements    b   c   a
  *     arrivals    1   5   0        listed as a, b, c

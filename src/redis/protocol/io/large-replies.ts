@@ -20,8 +20,8 @@ interface Claim {
   /** `called`: the client was admitted, and its command is about to run again. */
   stage: 'waiting' | 'called' | 'reading';
   /**
-   * For how many more checks the claim may stay `called`. The large reply may never come, if the key was deleted
-   * meanwhile.
+   * For how many more timer ticks the claim may stay `called` before its reserved room is released. The large reply may
+   * never come, if the key was deleted meanwhile.
    */
   looksLeft: number;
 }

@@ -27,7 +27,10 @@ const FIRST_BYTES = 256;
 
 const NO_TEMPLATES = new Templates();
 
-/** How many times larger than its record a packed string can be: an intset may use 8 bytes for one digit. */
+/**
+ * How many times larger a collection can be in a packed encoding of Redis (listpack, intset, …) than as a record: an
+ * intset may use 8 bytes for one digit.
+ */
 const PACKED_TIMES = 4;
 
 /** The most room that a short text, which is copied unchanged from the dump, takes in a record. */
@@ -52,7 +55,7 @@ export class Items {
   /** The maximum number of texts, if the collection cannot be split into parts. */
   countMax = Infinity;
   encodingLimits = ENCODING_LIMITS_PRESET;
-  /** The hash templates of the dump. A RESTORE payload has none. */
+  /** The dump's hash templates: lists of field names that many hashes share. A RESTORE payload has none. */
   templates = NO_TEMPLATES;
   readonly #type: RecordForm;
   readonly #bytesMax: number;

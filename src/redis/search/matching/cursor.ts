@@ -135,5 +135,8 @@ export function* cursorOf(plan: Plan, traversal: Traversal, rank = 0): Work<Curs
   return new Cursor(plan, children, traversal, rank);
 }
 
-/** How many of the hits count for the score. */
+/**
+ * How many of the matching children are scored. In an expansion (the union of the terms that match a pattern), only the
+ * first is.
+ */
 export const scoredCountOf = ({ kind, hitCount }: Cursor): number => (kind === 'expansion' ? 1 : hitCount);

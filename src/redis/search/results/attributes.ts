@@ -55,7 +55,10 @@ export class AttributeReader {
     for (const style of styles) this.#styles.set(style.name, style);
   }
 
-  /** The document's record, if the reply shows exactly the fields in that record. This is the fast path for hashes. */
+  /**
+   * The stored, encoded form of a hash, if the reply shows exactly the hash's fields, unchanged. This is the fast path
+   * for hashes.
+   */
   verbatimRecordOf(document: SearchDocument): Packed | undefined {
     const isVerbatim = this.#isWhole && this.#omitted.length === 0 && this.#styles.size === 0;
     return isVerbatim && document.kind === 'HASH' ? document.record : undefined;

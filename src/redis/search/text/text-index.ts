@@ -1,6 +1,7 @@
 /**
- * The inverted index of all TEXT fields: for each term, a list of rows and a parallel list of postings
- * (`occurrences.ts`). Positions continue from one field to the next, and stop words take no position.
+ * The inverted index of all TEXT fields. For each term it has a list of rows (document numbers), and a parallel list of
+ * postings, which say where the term occurs in each document (`occurrences.ts`). Word positions continue from one field
+ * to the next, and stop words take no position.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import type { Definition, TextField } from '../definition/definition.ts';
@@ -117,7 +118,10 @@ export class TextIndex {
     return fields.some((isWanted, field) => !isWanted && ((bits >>> field) & 1) === 1);
   }
 
-  /** Whether a visible row has the term in one of the fields. The latest rows are the most likely to be visible. */
+  /**
+   * Whether a row that the query may see (`visible`) has the term in one of the fields. Searches backwards, since older
+   * rows are more likely to have been replaced or deleted.
+   */
   occursIn(term: number, fields: ByField<boolean>, visible: Uint32Array): boolean {
     const bits = this.#fieldBits.at(term);
     if (!fields.some((isWanted, field) => isWanted && ((bits >>> field) & 1) === 1)) return false;

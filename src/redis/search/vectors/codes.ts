@@ -22,8 +22,9 @@ export interface Page {
 }
 
 /**
- * Offsets of the numbers (*figures*) kept per vector; the first three are its `Rounding`. ERROR is infinite if
- * distances cannot be bounded, and NaN if an element is NaN.
+ * Offsets of the numbers (*figures*) kept per vector. STEP is the quantization step, LENGTH the length of the quantized
+ * vector, and ERROR its distance from the exact vector. ERROR is infinite if distances cannot be bounded, and NaN if an
+ * element is NaN.
  */
 export const STEP = 0;
 export const LENGTH = 1;
@@ -96,7 +97,10 @@ export class Codes {
     return [step, length, error + DOUBLE_ERROR * Math.sqrt(square), product];
   }
 
-  /** The centre is recomputed only when the index has doubled, since a query is encoded once for each centre. */
+  /**
+   * Adds a page. It gets a new centre only when the number of pages has doubled. This keeps the centres few, since a
+   * query vector must be encoded once for each.
+   */
   #addPage(): void {
     const { length } = this.#pages;
     const hasDoubled = (length & (length - 1)) === 0;

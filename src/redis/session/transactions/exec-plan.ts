@@ -78,8 +78,8 @@ export class ExecPlan {
   }
 
   /**
-   * The scripts that follow a SCRIPT FLUSH in the transaction. They must be cached again, since the flush runs after
-   * the owner has run them.
+   * The scripts that follow a SCRIPT FLUSH in the transaction, and so must stay cached. This server runs the flush only
+   * after the owner has run these scripts, so it must then add them to its script cache again.
    */
   get textsBehindFlush(): Iterable<Buffer> {
     return this.#isFlushed ? this.#texts.values() : [];

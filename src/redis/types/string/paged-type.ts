@@ -95,8 +95,9 @@ const writer: RdbWriter = {
 };
 
 /**
- * One SETRANGE for each run of adjacent pieces. The part must include its first piece even if that is all zeros, or
- * `added` would miss the leading zeros.
+ * The commands that restore one part of a string: a SETRANGE for each run of adjacent pieces. `added` is the number of
+ * bytes by which a command lengthens the string. It is counted from the part's first piece, so that piece must be
+ * present even if it is all zeros.
  */
 function* restoreCommands(key: Buffer, part: Contents): Iterable<RestoreCommand> {
   const pieces = piecesOf(part);

@@ -1,4 +1,8 @@
-/** Handles clients that block at this slave through a gateway, using the protocol of `redis/blocking/link-words.ts`. */
+/**
+ * Handles clients that block at this slave through a gateway ("waiters"), using the protocol of
+ * `redis/blocking/link-words.ts`. A *delivery* is the numbered reply that serves a waiter. It is cached until the
+ * gateway confirms it.
+ */
 import { type Partition, partition as partitionAt } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
@@ -37,7 +41,9 @@ interface Link extends GatewayLink {
   readonly client: SlaveClient;
   /** The gateway's waiters, by id. */
   readonly waiters: Map<number, Waiter>;
-  /** The partitions for which the gateway was sent a `dropped` notice, and has not sent UNBLOCKALL yet. */
+  /**
+   * The partitions for which the gateway was told that waiters were dropped, and has not yet responded with UNBLOCKALL.
+   */
   readonly told: Set<Partition>;
   stopProbe: () => void;
 }
@@ -113,7 +119,10 @@ export class GatewayWaiters {
     this.#data.write(client, partitionWrite(this.#host.state, partition, write));
   }
 
-  /** `PIAZZA UNBLOCKALL partition heard` */
+  /**
+   * `PIAZZA UNBLOCKALL partition heard` ends all of the gateway's waits at the partition, and resends the deliveries
+   * numbered above `heard`.
+   */
   unblockAll(client: SlaveClient, words: readonly Buffer[]): void {
     const place = this.#placeIn(client, words);
     if (place instanceof Failure) return client.connection.reply(place);
@@ -145,7 +154,7 @@ export class GatewayWaiters {
     }
   }
 
-  /** `PIAZZA SERVED [partition number]` */
+  /** `PIAZZA SERVED [partition number]` says that the gateway is alive, and confirms the deliveries up to `number`. */
   served(client: SlaveClient, words: readonly Buffer[]): Reply {
     const place = words.length === 0 ? undefined : this.#placeIn(client, words);
     if (place === undefined || place instanceof Failure) return place ?? OK;

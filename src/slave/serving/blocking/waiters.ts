@@ -2,8 +2,8 @@
  * The clients that are blocked at a partition's owner, from all servers, in the order in which they blocked (protocol,
  * W9).
  *
- * Waiters exist only in memory, and a fence drops them. Their servers then resend the commands with the original
- * blocking times, which preserves the order.
+ * Waiters exist only in memory, and are dropped when the partition is fenced for a failover or a change of members. The
+ * clients' servers then resend the commands with the original blocking times, which preserves the order.
  */
 import type { Mark } from '../../../common/mark.ts';
 import { isHidden, type Key, keyIn, type Partition, type Slot } from '../../../common/ids.ts';
@@ -22,7 +22,10 @@ import type { Once } from '../../log/dedup-table.ts';
 /** The link of a gateway that has blocked clients. */
 export interface GatewayLink {
   readonly sender: Pick<Once, 'writer' | 'start'>;
-  /** The state machine answers this ticket to have a probe sent to the gateway. */
+  /**
+   * A request id reserved for this link. When the slave's state machine emits a reply with this id, a liveness probe is
+   * sent to the gateway.
+   */
   readonly ticket: number;
   /** When the gateway's last command arrived. */
   heardAt: Instant;
@@ -33,7 +36,8 @@ export interface GatewayLink {
 /** The reply for a gateway's blocked client. */
 export interface Delivery {
   /**
-   * The sequence number among the gateway's cached deliveries, or 0 if the reply consumed nothing and is not cached.
+   * Replies that consumed data are cached until the gateway confirms them. This is the reply's sequence number in that
+   * cache, or 0 if it consumed nothing and is not cached.
    */
   readonly number: number;
   /** The id of the waiter and its reply, in RESP. */

@@ -40,7 +40,10 @@ export function flushWriteIn(state: State, [index, word, swaps]: readonly Buffer
 
 const FLUSH = [Buffer.from('flush')];
 
-/** Up to this much data is deleted key by key, which is cheaper than a new table. */
+/**
+ * Up to this much data is deleted key by key, which is cheaper than the usual flush: replacing the partition's table
+ * with an empty one.
+ */
 const FEW = { records: PAGE_KEYS, bytes: 1 << 20 };
 
 /** The write that flushes `database`, or all databases if that is undefined. */

@@ -53,7 +53,10 @@ const NULL3 = ascii('_\r\n');
 export class PlainReads {
   readonly #host: DataHost;
   readonly #state: State;
-  /** Command statistics. A command counts twice if its reply is retracted because a lease has just expired. */
+  /**
+   * Command statistics. If a reply is retracted because a lease has just expired, the command runs again on the normal
+   * path, and so counts twice.
+   */
   readonly #figures: CommandFigures;
   /** Which command was answered last, and which is being answered. */
   #last = AT.get;
@@ -101,7 +104,8 @@ export class PlainReads {
       end = next;
       count += 1;
     }
-    // The leases must have held throughout these reads (P4, P5). No step ran meanwhile, so checking the time is enough.
+    // The leases must have held throughout these reads (P4, P5). The slave's state machine has not run meanwhile, so
+    // they can only have ended by expiring.
     if (count === 0) return 0;
     const now = this.#host.now();
     if (now >= this.#until || !this.#host.isAwake()) return 0;

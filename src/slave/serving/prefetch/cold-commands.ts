@@ -19,8 +19,8 @@ import { type Scan, scanOf } from './cold-scans.ts';
 import type { Prefetch } from '../../../storage/table-store.ts';
 
 /**
- * The longest wait for the disk. It is well below the request timeout, since the waiting client may be a gateway's
- * link.
+ * The longest wait for the disk. It is well below the request timeout, since the suspended connection may come from a
+ * gateway, which would otherwise time out its forwarded commands.
  */
 export const WAIT_MS_MAX = 1_000;
 

@@ -1,6 +1,7 @@
 /**
- * Prefetches for commands that count keys. Without the in-memory key index, counting must look up every memtable key in
- * the store. This is done in slices, while only the requesting client waits.
+ * Prefetches for commands that count keys. A key in a memtable adds to the count only if the store on disk does not
+ * have it yet. Without the in-memory key index, finding that out takes a disk lookup for each such "uncounted" key. The
+ * lookups are done in slices, while only the requesting client waits.
  */
 import { READS_AT_ONCE } from '../../../storage/prefetch/read-together.ts';
 import { EMPTY } from '../../../common/util/empty.ts';

@@ -59,7 +59,8 @@ const isCarried = ([name = EMPTY, word = EMPTY]: readonly Buffer[]): boolean =>
   isWord(name, 'piazza') && isWord(word, 'in');
 
 /**
- * Whether writes read the values that they replace: under `maxmemory`, and while it is unknown which keys have pages.
+ * Whether even plain overwrites read the old value. They do under `maxmemory`, which needs its size, and while it is
+ * unknown which keys hold paged collections, whose pages an overwrite must free.
  */
 export const readsReplaced = ({ share, replicas }: State): boolean =>
   share !== undefined || replicas.some((replica) => replica?.table.paged.isUnknown === true);

@@ -72,7 +72,9 @@ function failureOf(error: unknown): JobFailure {
   return { failure: messageOf(error), code, isDamage };
 }
 
-/** The entry point of the thread's program. The deferred check's thread runs the same program. */
+/**
+ * The entry point of the worker thread. The thread that checks large tables for damage after startup begins here, too.
+ */
 export function runJobs(program: JobProgram): void {
   const port = parentPort;
   invariant(port !== null, 'jobs run in a thread');

@@ -1,11 +1,12 @@
 /**
- * How a JSON document is stored. It has the same elements in a single record and in B+ tree pages:
+ * How a JSON document is stored: as a list of strings, which is the same whether it is kept in a single record or in B+
+ * tree pages.
  *
  *     version │ piece …          the pieces, joined, are the compact text
  *
- * A short document is one piece, and its version is empty. A longer document has a version, which is the cache key for
- * its layout (`layouts.ts`). The version is a SHA-1 followed by the piece size. The SHA-1 covers either the text, or
- * the previous version and the change. Documents with equal versions have equal pieces.
+ * A short document is one piece, and its version is empty. A longer document has a version, under which the offsets of
+ * its pieces and values are cached (`layouts.ts`). The version is a SHA-1 followed by the piece size. The SHA-1 covers
+ * either the text, or the previous version and the change. Documents with equal versions have equal pieces.
  */
 import { noteProgress } from '../../../../common/progress.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
@@ -18,8 +19,8 @@ export const DOCUMENT_BYTES_MAX = VALUE_BYTES_MAX;
 
 export interface Sizes {
   /**
-   * The maximum size of a piece, chosen so that a page with one piece fits into an LMDB page. Also the size of outline
-   * blocks.
+   * The maximum size of a piece, chosen so that a B+ tree page with one piece fits into an LMDB page. Also the block
+   * size of a document's in-memory index (`outline.ts`).
    */
   readonly pieceBytes: number;
   /** The maximum length of a short document, which is rewritten in full by each change, and has no outline (index). */
