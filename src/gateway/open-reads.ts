@@ -1,7 +1,8 @@
 /**
  * Lets a client's reads survive a failover, even if it pipelines writes behind them (E12).
  *
- * A read cannot be resent if a write follows it, because it might then see that write (E8). Two rules avoid this case:
+ * After a failover, the gateway resends unanswered commands. Writes are numbered, so a duplicate gets its cached reply.
+ * But a plain read would run again, and might see a write that the client sent after it (E8). Two rules avoid this:
  *
  *   - A write behind unanswered reads waits for their replies.
  *   - A read behind unanswered writes is wrapped in a transaction, so that it gets a sequence number and its reply is

@@ -2,7 +2,8 @@
  * Handles the announcement of a partition's configuration (its epoch and member list).
  *
  * The members adopt the configuration, and every other slave releases its replica. An announcement may arrive twice,
- * late, or after a `probe` frame with the same configuration. It is ignored if the replica is fenced at a newer epoch.
+ * late, or after the owner has already sent the same configuration (in a `probe` frame). It is ignored if the replica
+ * has promised to reject that epoch (is fenced at a newer one).
  */
 import type { Partition } from '../common/ids.ts';
 import { type Configuration, hasMember } from '../common/view.ts';
@@ -20,7 +21,10 @@ export function onConfiguration(state: State, index: Partition, configuration: C
   else letGo(replica, configuration, state);
 }
 
-/** Handles a configuration without this slave. The replica is outdated, unless it is a learner for a later epoch. */
+/**
+ * Handles a configuration without this slave. Its replica is released as outdated, unless the replica is being synced
+ * to join the partition in a later epoch.
+ */
 function letGo(replica: Replica, configuration: Configuration, { host }: State): void {
   const { role } = replica;
   const isLearning = role.kind === 'learner' && role.learns > configuration.epoch;

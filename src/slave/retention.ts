@@ -1,6 +1,7 @@
 /**
- * Log retention: how much of the log a slave keeps in its WAL and in memory, and in the replication backlog (files for
- * an absent slave or a lagging archiver; G6, A6).
+ * Log retention: how much of the replication log a slave keeps in its WAL and in memory, and in the backlog. The
+ * backlog is a set of files with older entries, for an absent slave or a lagging archiver (G6, A6). A *learner* is a
+ * replica that is catching up, to become a member of the partition.
  */
 import type { LogPosition } from '../common/message/archive.ts';
 import { after, type Instant } from '../common/time.ts';
@@ -16,8 +17,8 @@ const BACKLOG_SHARE = 0.25;
 const BACKLOG_BYTES_MIN = 2 ** 30;
 
 /**
- * Entries move to the backlog in batches of this fraction of `logKeepBytes`, so that a partition's entries are
- * contiguous.
+ * Entries move to the backlog in batches of this fraction of `logKeepBytes`, so that each partition's entries can be
+ * stored together rather than interleaved with those of other partitions.
  */
 const BATCH_SHARE = 1 / 16;
 
@@ -60,7 +61,8 @@ function dropRecords(state: State, keepBytes: number): ReadonlyMap<Replica, numb
   const isCheckpointed = (index: number, seq: number): boolean => {
     const replica = replicas[index];
     if (replica === undefined || replica.log.end.seq < seq) return true;
-    // Learners are served from the in-memory log, so damaged WAL records can be dropped even if a learner lacks them.
+    // A WAL record is normally kept while a learner lacks it, but not if the WAL is damaged: the learner is served from
+    // the in-memory log anyway.
     return replica.table.checkpointed.seq >= seq && (hasOutdated(records) || lackedAfter(replica) >= seq);
   };
   const leaving = new Map<Replica, number>();
@@ -88,7 +90,8 @@ function learnerSeqOf(replica: Replica): number {
 }
 
 /**
- * Whether another slave may need the backlog. Stays true for a while after its return, since its resync may be queued.
+ * Whether another slave may need the backlog. Stays true for a while after an absent slave has returned, since that
+ * slave's resync may still be waiting for its turn.
  */
 function isBacklogForSlave(state: State, replicas: readonly Replica[]): boolean {
   const { host, view } = state;

@@ -90,7 +90,7 @@ function dueAmong(state: State, replicas: readonly Replica[]): readonly Replica[
     hasDiscarded(replica) || dueBefore(state, stampNow(replica, host)) > nextExpiryOf(replica.table);
   const due = replicas.filter((replica) => isOpen(replica) && hasExpired(replica) && !isHeldBack(replica));
   const owned = due.filter((replica) => isAuthority(replica, host.now));
-  // Removing a key needs leases, like any write.
+  // Removing a key needs valid leases, like any write. An idle slave lets them expire, so count this as activity.
   if (owned.length < due.length) state.usedAt = host.now;
   return owned;
 }

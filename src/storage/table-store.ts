@@ -120,7 +120,7 @@ export interface TableStore extends OrderedStore {
   prefetchScan(from: Buffer, to: Buffer, limit: RangeLimit): Prefetch | undefined;
   /** Whether `has` may have to read the disk. */
   readonly lacksIndex: boolean;
-  /** Often much faster than `get`. */
+  /** Whether the key exists. Often much faster than `get`, since an in-memory index of the keys can answer. */
   has(key: Buffer): boolean;
   snapshot(): StoreSnapshot;
   /**
@@ -129,7 +129,8 @@ export interface TableStore extends OrderedStore {
    */
   longSnapshot(isNeeded: (key: Buffer) => boolean): LongSnapshot | undefined;
   /**
-   * Like `range`, but it checks every page on its way, and so cannot crash on a damaged file. It is for the scrub.
+   * Like `range`, but validates every page that it reads, and so cannot crash on a damaged file. The background
+   * integrity scan (scrub) uses this.
    * @throws BrokenStore if a page is damaged. `get` and `range` do so, too, when they notice damage.
    */
   checkedRange(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[];

@@ -29,8 +29,9 @@ const SETTINGS_MS = 5_000;
 const BUCKET_RULES_MS = 300_000;
 
 /**
- * The minimum interval at which unchanged users and functions are written to the log again. They are repeated because a
- * replay may start in another archiver's part of the log, which recorded different ones.
+ * The minimum interval at which unchanged ACL users and functions are archived again. Several archivers may share an
+ * archive. A restore that starts in another archiver's segments, and continues in ours, would otherwise keep the
+ * possibly outdated users and functions from there.
  */
 const REPEAT_MS_MIN = 30_000;
 const REPEAT_MS_PER_BYTE = 1;

@@ -7,8 +7,8 @@
  *     part/BEGUN-ID/NUMBER                       a part of a base backup
  *     base/USABLE-ID-FIRST-PARTS                 its manifest: the first segment of its log, and how many parts it has
  *
- * LAG is the number of milliseconds before the segment's end up to which it has all writes. Ids are 12 random hex
- * digits.
+ * A segment has all writes up to LAG milliseconds before its end time, and PARENT is the id of the previous segment.
+ * BEGUN is when a base backup began, and USABLE the earliest time that it can restore. Ids are 12 random hex digits.
  */
 import { randomInt } from 'node:crypto';
 

@@ -1,6 +1,6 @@
 /**
  * Tails the cluster's logs, cuts them into segments, and writes these to the spool: a local directory of pending
- * uploads.
+ * uploads. The `Follower` collects the fetched entries. Sealing encodes a segment, and encrypts it if there is a key.
  *
  *     a task for each slave ─► the follower ─► a segment, each second or 8 MiB ─► sealed ─► the spool
  *
@@ -93,7 +93,7 @@ export const completeOf = (tracks: readonly Track[]): number =>
   tracks.reduce((earliest, { complete }) => Math.min(earliest, complete), Infinity);
 
 export class Recorder {
-  /** Replaced after a gap. */
+  /** Replaced by a new follower after a gap, that is, when no slave has the next log entries any more. */
   follower: Follower;
   /** The end time of the current follower's first segment, once it is cut. */
   firstCutAt: number | undefined;
@@ -110,8 +110,9 @@ export class Recorder {
   #offsetMs: number | undefined;
   #parent: number;
   /**
-   * Changes of users and functions that wait for a segment, oldest first. Each is repeated until a segment ends after
-   * its time, because a replay that switches over from another archiver's segments looks for it there.
+   * Changes of ACL users and functions that wait for a segment, oldest first. Each is written to every segment up to
+   * the first that ends after the time of the change. Several archivers may share an archive, and a restore that
+   * switches to our segments at that time must still find the change.
    */
   #notes: readonly Settings[] = [];
   #stored: readonly Track[];
@@ -149,7 +150,7 @@ export class Recorder {
     this.#isHurried = true;
   }
 
-  /** Whether settings wait for a segment. */
+  /** Whether changes of users or functions wait for a segment. */
   get hasNote(): boolean {
     return this.#notes.length > 0;
   }
@@ -185,7 +186,7 @@ export class Recorder {
     this.nextId = newId();
   }
 
-  /** Whether the archive's time has jumped since the last call, or is ahead of the clocks. */
+  /** Whether the archive's clock has jumped forward since the last call, or is ahead of the servers' wall clocks. */
   #isClockUnsteady(): boolean {
     const { gateways } = this.#deps;
     const offsetMs = gateways.now() - gateways.monotonicMs();

@@ -41,8 +41,8 @@ export const areMajority = (lists: readonly List[], has: (voter: StoreId) => boo
   lists.length > 0 && lists.every((list) => list.filter(has).length * 2 > list.length);
 
 /**
- * The newest of these voter states, provided that they come from a majority of that state's voter lists (J6). Then
- * every announced change is held by at least one of these voters.
+ * The newest of these voter states, or undefined unless the given voters are a majority of each voter list in that
+ * newest state (J6). Any two majorities overlap, so at least one of these voters then has every committed change.
  */
 export function newestOf(marks: ReadonlyMap<StoreId, VoterState>): VoterState | undefined {
   const newest = newestWhere(marks, ({ lists }) => lists.length > 0);

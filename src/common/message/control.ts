@@ -39,7 +39,7 @@ export interface LogEnd {
 export interface Program {
   /** The version of Piazza, for people. */
   readonly version: string;
-  /** See `wire/protocol.ts`. */
+  /** The version of the protocol between servers (`wire/protocol.ts`). */
   readonly protocol: number;
   /** The highest feature version that the server supports (`common/feature-version.ts`). */
   readonly level?: number;
@@ -50,8 +50,8 @@ export interface Program {
 /** Reports that a slave's tables are corrupt, while its write-ahead log is still readable (K2). */
 export interface DamageReport {
   /**
-   * The partitions whose tables are known to be damaged. Even if the list is empty, the slave stores no more
-   * checkpoints.
+   * The partitions whose tables are known to be damaged. Even if none is known yet, the slave has stopped writing to
+   * all its tables.
    */
   readonly partitions: readonly Partition[];
   /** The first damage that was found. */
@@ -104,7 +104,7 @@ export interface Registration {
   readonly former?: readonly HeldPartition[] | undefined;
   /** Undefined if the slave knows of no damage. */
   readonly damaged?: DamageReport | undefined;
-  /** The slave's voter (see `VoterClaim`). Undefined if it has none. */
+  /** The slave's replica of the journal (see `VoterClaim`). Undefined if it has none. */
   readonly keeper?: VoterClaim | undefined;
   /** Proves that the slave owns the store (I8), in base64. It is added when the message is sent. */
   readonly proof?: string | undefined;
@@ -235,7 +235,7 @@ export type FromSlave =
     }
   /** The owner has durably adopted the larger list of members (G2). */
   | ({ readonly kind: 'grown' } & AdoptedConfiguration)
-  /** The members of these partitions have elected this slave, and it has opened them. */
+  /** The members of these partitions have elected this slave as their owner, and it now serves them. */
   | { readonly kind: 'elected'; readonly items: readonly HeldPartition[] }
   /** The grow of this epoch was never adopted, and never will be. */
   | {
@@ -299,7 +299,9 @@ export type ToSlave =
    */
   | {
       readonly kind: 'refused';
-      /** Tells a coordination server to resign as leader, because a quorum was forced without it (J13). */
+      /**
+       * Tells a coordination server to resign as leader, because an operator's `force-quorum` has left it out (J13).
+       */
       readonly mustResign?: boolean | undefined;
       readonly why: string;
       readonly isFinal: boolean;

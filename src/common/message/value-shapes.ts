@@ -1,6 +1,6 @@
 /**
- * Validators (shapes) for some values in messages. They are kept apart from their types' files, which the dashboard
- * imports without validators.
+ * Validators (shapes) for some values in messages. They are not in the files that define these values' types, so that
+ * the dashboard can import those files without the validation code.
  */
 import { BUCKETS, type Histogram } from '../histogram.ts';
 import type { EpochHistory, LostEpochs } from '../journal/forced-quorum.ts';
@@ -18,7 +18,10 @@ import {
   text,
 } from '../wire/shape.ts';
 
-/** The maximum number of skipped epoch ranges. Each forced quorum adds one, so no real cluster reaches this. */
+/**
+ * The maximum number of skipped epoch ranges. Only an operator's `force-quorum`, after most coordination servers are
+ * lost, skips a range, so no real cluster reaches this.
+ */
 const LOST_MAX = 1_000;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);

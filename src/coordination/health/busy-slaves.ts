@@ -4,7 +4,8 @@
  *     "busy" ─► all slaves and gateways are told, and wait for it (B2) ─► so do fences
  *     "this command hangs" ─► the slave dies ─► all slaves are told not to run that command (B4) ─► the failover
  *
- * Whether a slave is alive is decided in `heartbeat-tally.ts` alone.
+ * A *fence* is the step of a failover that collects an answer from each replica of a partition. Whether a slave is
+ * alive is decided in `heartbeat-tally.ts` alone.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import type { ToSlave } from '../../common/message/control.ts';

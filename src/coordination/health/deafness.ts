@@ -8,7 +8,8 @@
  *     most disks hang                            they probably share storage, so a failover would not help
  *     the only slave's disk hangs                nobody could take over, and its clients would lose their connections
  *
- * The first three cases excuse slaves only for a limited time, since there may be no other server to take over.
+ * Slaves send heartbeats by UDP, and all other messages by TCP. The first three cases excuse slaves only for a limited
+ * time, since there may be no other coordination server to take over from this one.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
@@ -89,8 +90,8 @@ const areBeatsLost = (state: State, withinMs: number): boolean =>
   aliveOf(state).some((record) => state.now < after(signsOf(state.sicknesses, record).gapAt, withinMs));
 
 /**
- * Whether a slave was declared dead only because its network lost its heartbeats. The number of its first heartbeat
- * afterwards shows that earlier ones were sent, which a paused process would not have done. Returns false if other
+ * Whether a slave was declared dead only because its network lost its heartbeats. In that case the sequence number of
+ * its next heartbeat has jumped, whereas a paused process would have sent none in between. Returns false if other
  * slaves' heartbeats are missing, too, since this server may then be at fault.
  */
 export function wasWindowLost(state: State, { slave, store, bootNonce, sequence }: Heartbeat): boolean {

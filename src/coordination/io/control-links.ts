@@ -7,6 +7,9 @@
  *          5 s, closed │  └─────────(buried)────────┘
  *                      └──(attend)──► a server's ──(silent)──► closed
  *
+ * The leader sends `registered` to accept a slave, and `buried` to tell a slave that it was declared dead and must
+ * register again. `attend` is another coordination server's greeting.
+ *
  * Before `begin`, links are accepted but not read, so slaves that connect early wait for their answer.
  *
  * An invalid frame closes the link, since the next one cannot be trusted either. Who may register is decided elsewhere.
@@ -151,7 +154,7 @@ export class ControlLinks {
     if (known === undefined) return;
     if (message.kind === 'registered') return this.#welcome(known, message);
     known.link.send(this.#bytesOf(message));
-    // The slave must register again in time, or the link is closed.
+    // A slave that was declared dead must register again in time, or the link is closed.
     if (message.kind === 'buried') this.#awaitRegistration(known);
   }
 

@@ -62,8 +62,8 @@ const CLUSTER_ID_BYTES = 16;
 const SECRET_BYTES = 32;
 
 /**
- * The size of a log segment. One segment holds the records of a thousand partitions, so that the cluster can heal even
- * when the journal's disk is full.
+ * The size of a WAL segment. Segments are preallocated, and one holds the records of a thousand partitions, so
+ * failovers can still be journaled when the disk is full.
  */
 const SEGMENT_BYTES = 1_048_576;
 
@@ -151,7 +151,8 @@ export function journalOfStart(
   const users = isForced ? beyondAllVersions(kept) : kept;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   const isMet = keepsMembersMin(known, isForced);
-  // A single-machine cluster has grown, and a new machine is the first to lead, so raise the replica count here (J14).
+  // If a single-server cluster has gained servers, raise its replica count, even if this leader's options have not
+  // changed: it may be one of the new servers (J14).
   const hasGrown = current.settings.replicas === 1 && isSymmetric(config);
   const replicas = hasGrown ? wanted.replicas : current.settings.replicas;
   const settings = withMembersMin({ ...current.settings, replicas }, { wanted: config.membersMin, isMet });
@@ -205,7 +206,7 @@ const keepsMembersMin = (known: Journal | undefined, isForced: boolean): boolean
 
 /** A hash of all options that change the cluster. */
 export function markOfOptions(config: CoordinationConfig, declared: DeclaredUsers | undefined): string {
-  // The users are hashed without their no-op rules, to match the hashes stored in existing data directories.
+  // Redundant ACL rules (kept only in `fullLines`) are not hashed, to match the hashes in existing data directories.
   const marked = declared?.kind === 'replace' ? { ...declared, fullLines: undefined } : declared;
   const lines = marked && linesOf(usersBy(marked, openUsers, []));
   // Existing hashes were computed with the old default script time limit, so that value stands for "not set". Setting

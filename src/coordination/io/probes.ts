@@ -1,5 +1,6 @@
 /**
- * Answers `/readyz` and `/safez`, at the leader and at a standby.
+ * Answers the HTTP probes `/readyz` and `/safez` (could the cluster lose a machine now?), at the leading coordination
+ * server and at a standby.
  *
  *     probe ─► standby ── PROBE ──► leader ── `sure` ──► every slave and server ── `is-sure` ──► decision
  *

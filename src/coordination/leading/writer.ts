@@ -132,7 +132,7 @@ export class Writer {
     this.#contacts.set(voter, contact);
     if (this.#isOver) return;
     if (!votersOf(this.#lists).has(voter)) {
-      // This former voter was away when it was replaced, and has not been released yet.
+      // This former voter was offline when it was replaced, and has not been told of its removal yet.
       if (mark.isWhole && this.isSettled && this.#lists.length === 1) this.release(voter);
       return;
     }

@@ -58,8 +58,8 @@ function contradictsFences(state: State, store: StoreId, claim: HeldPartition): 
 }
 
 /**
- * Whether the claim's owner is a process that, according to the journal, has since been succeeded as owner by a restart
- * of the same slave. If so, no later fence in our history can have made the old process the owner.
+ * Whether the claim names as owner a slave process that has since restarted, and the journal lists both the old and the
+ * new process as owners. The old process is then gone, so no later fence in our history can have made it the owner.
  */
 function hasEndedOwner(state: State, { partition, configuration }: HeldPartition): boolean {
   const { members, ownerNonce } = configuration;
@@ -155,7 +155,10 @@ export function verdictOnHistory(
     : 'unproven';
 }
 
-/** Durably flags the slave as diverged. An event would not do: events expire, and the slave never registers again. */
+/**
+ * Durably flags the slave as diverged, for the status. An entry in the event log would expire, and would not be
+ * repeated, since the slave never registers again.
+ */
 export function markOtherHistory(state: State, slave: SlaveId): void {
   const record = state.view.slaves.get(slave);
   if (record === undefined || record.hasOtherHistory === true) return;

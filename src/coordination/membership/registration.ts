@@ -14,7 +14,10 @@
  *     another store, id free         a new slave without data
  *     a program two versions away    refused until the others are upgraded
  *
- * A slave that is not known to be reachable at its address is dialled first (`newcomers.ts`).
+ * If a slave is not known to be reachable at its address, this server first connects to it as a test (`newcomers.ts`).
+ *
+ * The *journal* is the coordination servers' metadata log. A *forced quorum* is a minority of them that an operator has
+ * told to continue alone (`force-quorum`); its journal may lack the latest changes.
  */
 import { isLostEpoch, LOST_QUORUM } from '../../common/journal/forced-quorum.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
@@ -119,8 +122,9 @@ const isNeeded = (state: State, { adopted, slave }: Registration): boolean =>
   );
 
 /**
- * Refuses a slave with a diverged history. If the slave is ahead of the journal, and no connected member confirms the
- * journal, the check for an outdated journal applies instead (N4).
+ * Refuses a slave that has writes which the cluster lacks (a diverged history). But if the slave knows a newer epoch
+ * than the journal, and no connected member confirms the journal, the journal itself may be outdated. That case is left
+ * to the caller (N4).
  */
 function refusalOfHistory(state: State, message: Registration, isAhead = false): Refusal | undefined {
   const verdict = verdictOnHistory(state, message);
@@ -132,8 +136,9 @@ function refusalOfHistory(state: State, message: Registration, isAhead = false):
 }
 
 /**
- * Refuses a slave that knows an epoch which a forced quorum has lost. It may have data that this journal does not know
- * of (N4). The refusal is final, since the slave might go on serving with its old members.
+ * Refuses a slave whose epoch was assigned by the servers that a forced quorum has left out. The slave may have data
+ * that this journal does not know of (N4). The refusal is final, which makes the slave exit, since it might otherwise
+ * keep serving together with its former fellow replicas.
  */
 function refusalOfLostEpoch(
   { lostEpochs = [], view }: State,
@@ -152,8 +157,9 @@ const tooFarAhead = ({ lastNumber }: State, { epoch }: Registration): Refusal =>
 
 /**
  * Whether a slave's higher epoch proves our journal outdated (N4). Without `raft`, it always does. With `raft`,
- * replicas are often ahead, so the journal is outdated only if it has no assignments, or none for one of the slave's
- * partitions. The slave's epoch must not be adopted in that case, or any slave could exhaust the epoch numbers.
+ * replicas choose epochs themselves and are often ahead, so the journal is outdated only if it has never assigned any
+ * partition, or one that the slave holds. An outdated journal must not just adopt the slave's epoch, or any slave could
+ * exhaust the epoch numbers by claiming a huge one.
  */
 const isOldCopy = (state: State, { adopted }: Registration): boolean =>
   !traitsOf(state).isSelfGoverned ||
@@ -215,7 +221,8 @@ function admit(state: State, link: LinkId, message: Registration): void {
 
 function refuse(state: State, link: LinkId, message: Registration, refusal: Refusal): void {
   const { slave, store, damaged, isSalvaged = false } = message;
-  // Resend `rebuild` to a damaged slave that has missed it. The cast is safe: the codec has validated the store id.
+  // A damaged slave has missed the order to rejoin with an empty store (`rebuild`), so resend it. The cast is safe: the
+  // codec has validated the store id.
   if (damaged !== undefined && !isSalvaged && state.failedStores.has(store as StoreId))
     return orderRebuild(state, link);
   if (refusal.cause === 'other-history' && state.view.slaves.get(slave)?.store === store)
@@ -230,7 +237,7 @@ function sendRefusal(state: State, link: LinkId, message: Registration, refusal:
   state.effects.push({ kind: 'send', link, message: { kind: 'refused', ...told } });
   const address = `${message.host}:${message.port}`;
   const about = { level: 'warn', slave, address, ...(cause && { cause }), ...(brief && { brief }) } as const;
-  // A clone is named by its address, since its id is that of a healthy slave.
+  // A slave that runs on a copy of another's directory is named by its address, since it has the original's id.
   const who = cause === 'clone' ? address : slave;
   if (isFinal) noteSeldom(state, 'refused', phrase`${named(who)} refused: ${why}`, about);
   else if (needsHelp && isNews(state.newcomers, slave, why))
@@ -349,7 +356,10 @@ function recordOf(state: State, message: Registration): SlaveRecord {
   }; // The store id was validated by the codec.
 }
 
-/** A sickness outlasts a restart, but not a change of store, since the new store may be on another disk. */
+/**
+ * A diagnosed fault of the slave's host (`sick`) is kept across a restart, but not across a change of store, since the
+ * new store may be on another disk.
+ */
 const sicknessIn = (known: SlaveRecord | undefined, { store }: Registration): Pick<SlaveRecord, 'sick'> =>
   known?.sick !== undefined && known.store === store ? { sick: known.sick } : {};
 

@@ -2,8 +2,8 @@
  * Delays a failover (fence) when the members that it would remove may hold the only complete copy of the data. Such a
  * delay is called a *hold*.
  *
- * Those slaves stay members, and are sent the fence when they register again. The fence does not wait for a slave that
- * an operator has forgotten, or that has returned with another store.
+ * The missing slaves stay members, and are sent the fence when they register again. The fence does not wait for a slave
+ * that an operator has written off (`piazza-client forget`), or that has returned with another data directory.
  */
 import { type Hold, HOLDS_MAX } from '../../common/message/holds.ts';
 import { after } from '../../common/time.ts';
@@ -71,9 +71,9 @@ export function isTooFew(state: State, round: FenceRound, result: Configuration)
 }
 
 /**
- * How much longer to wait for a second answer, if the only answer is from a rebooted machine and other members may
- * still be starting. That machine's WAL may have lost its last commit, which looks like a torn write, unless it has
- * since caught up with an owner (F10).
+ * How much longer to wait for a second member's answer, if the only answer is from a rebooted machine and others may
+ * still be starting. That machine may have lost its last commit unnoticed, since damage at the end of a WAL looks like
+ * an unfinished write. There is no such doubt if it has caught up with an owner since the reboot (F10).
  */
 function doubtLeftMs(state: State, round: FenceRound, result: Configuration): number {
   const [only, second] = round.answers;

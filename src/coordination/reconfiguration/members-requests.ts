@@ -3,8 +3,9 @@
  *
  *     request ─► the owner ─► its members agree ─► elected ─► journaled ─► announced
  *
- * The members decide, and the metadata log (journal) only records the outcome, so requests are not journaled. A request
- * may get lost, so it is repeated until the partition's configuration shows the result.
+ * The members decide, and the owner reports the outcome in an `elected` message. The metadata log (journal) records
+ * only that outcome, not the request. A request may get lost, so it is repeated until the partition's configuration
+ * shows the result.
  */
 import { addTo } from '../../common/util/add-to.ts';
 import { epoch, type Partition, type SlaveId } from '../../common/ids.ts';

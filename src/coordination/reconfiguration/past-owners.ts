@@ -1,6 +1,7 @@
 /**
- * Records which slave processes have owned a partition, to detect a second (diverged) history (N6). A *start* is one
- * run of a slave process, identified by its boot nonce.
+ * Records which slave processes have owned a partition, to detect a second (diverged) history, as arises when hosts are
+ * rolled back to disk snapshots (N6). A *start* is one run of a slave process, identified by its boot nonce. Below, a1
+ * and a3 are two starts of slave a.
  *
  *     ── epoch 5, start a1 ──┬── epoch 6, a1 ──── epoch 7, b2 ──►           the first history
  *                            └─ all are rolled back ─ epoch 6, a3 ──►       the second, which the journal knows
@@ -69,8 +70,8 @@ export function hasUnknownOwner({ epoch, ownerNonce }: Configuration, past: Past
 }
 
 /**
- * Whether a slave's last log entry is dated before one of our owners took over, but has that owner's epoch or a later
- * one.
+ * Whether a slave's last log entry is dated before a recorded owner took over, yet has that owner's epoch or a later
+ * one. That suggests that the entry was written in another history.
  */
 export const predatesOwner = ({ last }: HeldPartition, past: PastOwners | undefined): boolean =>
   last !== undefined && (past?.list ?? []).some(({ from, at }) => last.epoch >= from && last.stamp < at);

@@ -69,8 +69,8 @@ function isOwnerNew({ view }: Situation, { members, ownerNonce }: Configuration)
 }
 
 /**
- * The live members to remove because they are out of sync, sick, or cut off from another member. Returns an empty list
- * rather than all members.
+ * The live members to remove because they are out of sync, sick (a faulty disk or network), or cut off from another
+ * member. If that applies to all members, none is removed.
  */
 function excluded(situation: Situation, partition: Partition, live: readonly Member[]): readonly SlaveId[] {
   const unfit = situation.unfit.get(partition);
@@ -107,7 +107,8 @@ function onward(
     });
     return isUnderWay && step.kind !== 'lost' ? undefined : step;
   }
-  // A partition that has lost a member, or must lose one, is unavailable. It cannot wait for a replica to be finished.
+  // A partition that has lost a member, or must lose one, is unavailable until it is fenced. So the fence does not wait
+  // for the pending grow to finish.
   const live = configuration.members.filter((member) => isLive(situation, member));
   const without = excluded(situation, partition, live);
   const isWhole = live.length === configuration.members.length && without.length === 0;

@@ -73,11 +73,11 @@ export interface Situation {
    * reach.
    */
   readonly cut: ReadonlyMap<SlaveId, ReadonlySet<SlaveId>>;
-  /** Members that cannot be brought in sync, or whose machine restarted under `--durability os` (I4). */
+  /** Members that cannot be brought in sync, or may have lost unflushed writes in a reboot (`--durability os`, I4). */
   readonly unfit: ReadonlyMap<Partition, ReadonlySet<SlaveId>>;
   /** Partitions whose last fence found no member with all data. They are not fenced again for a while. */
   readonly resting: ReadonlySet<Partition>;
-  /** Partitions that their owner has opened. Only those can be copied. */
+  /** Partitions that their owner has begun to serve. Only those can be copied. */
   readonly serving: ReadonlySet<Partition>;
   /** Slaves that cannot be learners: their disk is too full, or they are otherwise sick (`learners.ts`). */
   readonly full: ReadonlySet<SlaveId>;
@@ -103,7 +103,7 @@ export function mayLearn({ cut, full }: Situation, slave: SlaveId, members: read
   return !isCut && !full.has(slave);
 }
 
-/** The first wanted member, if it is in better health than the owner (U4). */
+/** A better owner: the member that comes first in the target placement, if it is healthier than the owner (U4). */
 export function sounderOf(
   { view, target }: Situation,
   members: readonly Member[],

@@ -8,8 +8,8 @@ import { note, type State } from '../state.ts';
 const JOURNAL_MS = 60_000;
 
 /**
- * A gap that one archiver reports is ignored if another archiver covers it: that archiver must be more than
- * `COVERED_MS` further ahead, and less than `FRESH_MS` behind the present.
+ * A gap is a period that the archive cannot restore. One archiver's gap is ignored if another archiver has got more
+ * than `COVERED_MS` further, and is less than `FRESH_MS` behind the present.
  */
 const COVERED_MS = 5_000;
 const FRESH_MS = 20_000;

@@ -1,8 +1,8 @@
 /**
  * The status of the cluster, as computed from the coordination server's state.
  *
- * Everything here is computed on request, and nothing is kept. `healthy` is strict: every partition is open, and held
- * by exactly the slaves that the placement names.
+ * Everything here is computed on request, and nothing is kept. `healthy` is strict: every partition is served by its
+ * owner, and held by exactly the slaves that the target placement names.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type {
@@ -84,7 +84,7 @@ export function wantedReplicas(state: State): number {
   return Math.max(replicas === 0 ? size : replicas, replicasMinOf(settingsOf(state)));
 }
 
-/** The number of partitions that are changing owner, waiting for a replica, or not open yet. */
+/** The number of partitions that are changing owner, waiting for a replica, or not being served yet. */
 function healingPartitions(state: State): number {
   const { view, target, intentions, serving, closed, unfit } = state;
   let count = 0;
@@ -245,7 +245,10 @@ function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, p
   };
 }
 
-/** The remaining rejoin grace of a dead slave, shown only if the target placement still assigns it replicas. */
+/**
+ * How much longer the cluster waits for a dead slave before it rebuilds that slave's replicas elsewhere. Shown only if
+ * the target placement still assigns replicas to the slave.
+ */
 function graceStatusOf({ grace, target, now }: State, id: SlaveId): Pick<SlaveStatus, 'graceLeftMs'> {
   const graceLeftMs = Math.ceil(rejoinLeftMs(grace, id, now));
   return graceLeftMs > 0 && target.some((slaves) => slaves.includes(id)) ? { graceLeftMs } : {};

@@ -20,7 +20,7 @@ export interface RingProps {
   readonly theme: Theme;
   /** How long healing will take at the present pace, if that is known. */
   readonly leftMs?: number | undefined;
-  /** The current diagnosis. Omitted in replays and in the laboratory. */
+  /** The current diagnosis. Omitted when a recording or a simulated cluster is shown. */
   readonly headline?: Headline | undefined;
   readonly chosen: string | undefined;
   readonly onChoose: (slave: string | undefined) => void;

@@ -12,7 +12,7 @@ import type { Input } from '../gateway.ts';
 
 /** Learns from the slaves which keys change. */
 export interface ChangeRelay {
-  /** The name that identifies this gateway in the tags ("marks") on its commands (`common/mark.ts`). */
+  /** This gateway's name in the tags that match its commands with the slaves' change reports (`common/mark.ts`). */
   readonly name: string;
   /** Whether the slaves report all changed keys. */
   readonly isListening: boolean;

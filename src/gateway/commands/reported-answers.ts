@@ -1,7 +1,8 @@
 /**
- * With client-side caching, a forwarded command is answered only after the slave's change report for it has arrived
- * (protocol, M11). So this gateway sends a write's invalidations before it reveals the write, and tracks a key before
- * the client gets its value.
+ * For client-side caching, slaves report the keys that each command has read or changed, on a separate link. A
+ * forwarded command is answered only after its report has arrived (protocol, M11). So this gateway sends a write's
+ * invalidations before it reveals the write, and tracks a key before the client gets its value. If all reports sent so
+ * far have arrived and the command's is not among them, the client's whole cache is invalidated.
  *
  *     the reply ─┬─ the report has come, or comes ────────────────────► answered
  *                └─ the gateway has caught up, and has no report ─► the client's cache is void ─► answered

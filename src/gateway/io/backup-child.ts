@@ -15,7 +15,7 @@ export interface DumpFile {
   readonly path: string;
   /** The space that must stay free on the file system. */
   readonly spareBytes: number;
-  /** The family of servers that is to load the dump. */
+  /** Whether the dump is meant for Redis or for Valkey, whose formats differ. */
   readonly family: Family | undefined;
 }
 

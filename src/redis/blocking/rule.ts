@@ -1,10 +1,11 @@
 /**
- * How a command blocks, and which clients a change of a key wakes. All of this is declared in the command's row:
+ * How a command blocks, and which clients a change of a key wakes. This is declared in the command table:
  *
  *     write('blpop', blpop, '…', { blocks: { timeout: (args) => timeoutOf(args.at(-1)), type: 'list', wakes: 'first', isWokenBy } })
  *
- * The command's function never blocks: it answers nil if there is nothing. The owner then runs it again whenever one of its keys
- * may be ready (`slave/serving/blocking`). `retry`, `probe` and `onWrongType` are only for `retrying-clients.ts`.
+ * The command's function never blocks: it answers nil if there is nothing. The partition's owner then runs it again
+ * whenever one of its keys may be ready (`slave/serving/blocking`). Owners of an older version cannot do that, so the
+ * client's server retries instead (`retrying-clients.ts`). Only that fallback uses `retry`, `probe` and `onWrongType`.
  */
 import type { Key } from '../../common/ids.ts';
 import type { Failure, Reply } from '../../common/reply.ts';

@@ -1,4 +1,7 @@
-/** The largest key, the largest value, and the largest number of clients. */
+/**
+ * The largest key, the largest value, and the largest number of clients. Some limits depend on the cluster's feature
+ * version, which is raised only after all servers have been upgraded.
+ */
 import { type Key, nameStartOf } from '../../common/ids.ts';
 import { scaledToAmpleMemory } from '../../common/memory-limit.ts';
 

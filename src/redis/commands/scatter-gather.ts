@@ -189,8 +189,8 @@ export interface FlushQuestion {
   readonly partition: Partition;
   readonly database: number | undefined;
   /**
-   * The database map's checksum (`Page.swaps`) when the keys deleted so far were listed, or `NO_SWAPS`. If a SWAPDB has
-   * changed the map since, the reply is `WAS_SWAPPED`.
+   * Detects a SWAPDB during a flush that lists and deletes keys page by page. This is `Page.swaps` from that listing,
+   * or `NO_SWAPS`. If databases have been swapped since, the reply is `WAS_SWAPPED`.
    */
   readonly swaps?: number | undefined;
 }
@@ -206,7 +206,10 @@ export interface Page {
   readonly cursor: number | undefined;
   readonly seen: number;
   readonly keys: readonly Buffer[];
-  /** The checksum of the database map. Sent only for a flush, and only if databases have been swapped. */
+  /**
+   * A checksum of the mapping from clients' database numbers to stored ones. Sent only for a flush, and only if SWAPDB
+   * has changed that mapping.
+   */
   readonly swaps: number | undefined;
 }
 

@@ -52,7 +52,7 @@ export class ChangedKeys {
   }
 }
 
-/** @throws Refusal if the partition does not hold all keys. */
+/** @throws Refusal if the keyspace is spread over several partitions, so that this one cannot list all keys. */
 export function changedKeysOf(data: Underlying): ChangedKeys {
   const changed: Changed = new KeyMap();
   const committed = data.below?.(changed);

@@ -1,6 +1,7 @@
 /**
- * What the dispatchers of one process share with all other servers: subscribers, messages, scripts, and the settings
- * (`shared-settings.ts`).
+ * What this process shares with all other servers: subscribers, messages, scripts, and the settings
+ * (`shared-settings.ts`). The *mesh* is the set of direct links between servers. A *dispatcher* handles client
+ * commands; a process may have one for its slave and one for its gateway.
  *
  *     a client or a script ── publish ─┬─► the subscribers of each dispatcher here
  *                                      └─► `mesh.ts` ─► those of other servers

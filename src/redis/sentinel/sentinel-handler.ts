@@ -80,7 +80,10 @@ export interface SentinelHandlerOptions extends Omit<SentinelOptions, 'publish'>
   readonly warn: (text: string) => void;
   /** Whether a logged-in client may force a failover. By default, all may. */
   readonly mayFailOver?: ((client: Connection) => boolean) | undefined;
-  /** Forces a failover, and passes the reply to `then`. Absent where the master is a gateway. */
+  /**
+   * Forces a failover, and passes the reply to `then`. Absent if the address reported as master is that of a proxy
+   * (gateway) rather than of a server with data.
+   */
   readonly failover?: ((by: string, then: (reply: Reply) => void) => void) | undefined;
 }
 
@@ -197,7 +200,8 @@ export class SentinelHandler {
   }
 
   #refusalOf(connection: Connection, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
-    // SENTINEL is flagged `no_auth` for gateways, but this port's password exists to protect that very command.
+    // The command table lets SENTINEL run without a login, as it may on a gateway's data port. Here it needs one, since
+    // this port's password exists to protect that very command.
     const needsLogIn = spec.name === 'sentinel' || !spec.flags.includes('no_auth');
     if (connection.user === undefined && needsLogIn) return this.accounts.whyNobody();
     if (isSubscribe(spec) && connection.subscriptions + args.length - 1 > SUBSCRIPTIONS_MAX) return tooMany;

@@ -46,8 +46,8 @@ export interface Client {
   /** Whether the client is another server of the cluster. Such a client is never paused, listed or killed. */
   isServer: boolean;
   /**
-   * Set if a server opened the connection for a visitor of its HTTP port. The visitor does not get the server's
-   * authority.
+   * Set if a server opened the connection on behalf of an HTTP client, such as the dashboard. The connection then lacks
+   * a server's privileges.
    */
   isVisitor?: boolean;
   /** Set if the connection is a link of the pub/sub mesh, which carries frames instead of commands. */
@@ -76,7 +76,8 @@ export interface Restated {
 }
 
 /**
- * What the slave and the gateway do differently. Methods that return nothing must reply, defer or hold back themselves.
+ * What the slave and the gateway do differently. A command handler that returns nothing must itself reply, defer the
+ * reply, or hold the client back, that is, pause its connection and retry the command later.
  */
 export interface RoleCommands<C extends Client> extends Router<C> {
   clientOf(connection: C['connection']): C;

@@ -1,6 +1,6 @@
 /**
  * The XXH3 hash, which Redis uses to compare values and to recognize stream messages. It is not used for security. The
- * dashboard's laboratory runs in a browser, and uses `build/xxh3.ts` instead.
+ * dashboard's in-browser simulation cannot load native code, and uses `build/xxh3.ts` instead.
  */
 // eslint-disable-next-line no-restricted-imports -- it loads pure functions
 import { createRequire } from 'node:module';

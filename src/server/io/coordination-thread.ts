@@ -23,7 +23,7 @@ type Started = FromThread & { readonly kind: 'started' };
 export class CoordinationThread implements Coordination {
   readonly ports: ServerPorts;
   readonly users: readonly string[] | undefined;
-  /** The state of dump loading at startup, according to the local copy of the journal. */
+  /** How far the cluster's initial import of Redis data files had come at startup, by the local metadata log. */
   readonly dump: DumpLoad | undefined;
   facts: ClusterFacts;
   onFacts = (): void => undefined;

@@ -1,4 +1,7 @@
-/** Finds this machine in `--servers`, if there is no valid record from an earlier start (`place.ts`). */
+/**
+ * Finds this machine's entry in `--servers`. Used unless an earlier start has saved a result that is still valid
+ * (`place.ts`).
+ */
 import { hostname, networkInterfaces } from 'node:os';
 
 import { type Address, formatAddress, isAnyHost, isLoopback } from '../../common/address.ts';
@@ -34,7 +37,8 @@ export async function ownEntryOf(config: ServerConfig): Promise<Address | undefi
   const local = bound.every(isAnyHost) ? outer : bound;
   const isHostname = (host: string): boolean =>
     `${host}.`.toLowerCase().startsWith(`${hostname().toLowerCase()}.`);
-  // A directory that was copied to a machine with another name must not take the entry of its original (I2).
+  // Whether the data directory was created for this entry, and is still on the same machine. A copy of the directory on
+  // a machine with another name must not take the original's entry (I2).
   const hasStayed = (host: string): boolean =>
     isEntryOfId(config, { host, port }) &&
     local.includes(names.keptOf(host)[0] ?? '') &&
@@ -43,7 +47,7 @@ export async function ownEntryOf(config: ServerConfig): Promise<Address | undefi
   const signs: readonly ((host: string) => boolean | Promise<boolean>)[] = [
     (host) => host === advertise,
     (host) => host === bind,
-    // The directory has not moved, but lacks a valid record: an earlier release wrote it, or the host was renamed.
+    // Needed if the saved result is unusable, because an earlier release wrote the directory, or the host was renamed.
     hasStayed,
     (host) => bind !== undefined && hasAny(bound)(host),
     isHostname,

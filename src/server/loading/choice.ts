@@ -1,6 +1,7 @@
 /**
- * Decides a server's next step while a new cluster chooses which host's Redis data files to load (protocol S3). Each
- * server describes its files to the cluster in an "offer". Reading and loading the files happens elsewhere.
+ * A new cluster that replaces a Redis master and its replicas may find Redis data files on several hosts, but loads
+ * those of only one (protocol S3). Each server describes its files to the cluster in an "offer". This file decides a
+ * server's next step from the offers. Reading and loading the files happens elsewhere.
  */
 import {
   type Age,

@@ -6,9 +6,9 @@
  *     no answer for a window ──► the peers are asked, at each look ──► one of them answers ──► company
  *                                                                  └─► none for half a window ──► alone
  *
- * An open link proves nothing: when packets are lost, it seems open for seconds. Nor do leases, since idle slaves may
- * have none. A check that runs late only pings again, because answers may be waiting unread. The consequences of
- * isolation are decided elsewhere.
+ * An open link does not prove contact: when packets are lost, it seems open for seconds. Expired leases do not prove
+ * isolation, since idle slaves may hold none. If this process has stalled since the last check, answers may be waiting
+ * unread, so the peers are pinged again. The consequences of isolation are decided elsewhere.
  */
 import type { Instant } from '../../common/time.ts';
 

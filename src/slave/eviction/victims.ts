@@ -65,7 +65,7 @@ export class Victims {
   next(tallies: ReadonlySet<Tally>, budget: Budget): Victim | undefined {
     for (let hasSampled = false; budget.left > 0; budget.left -= 1) {
       if (this.#due === 0 || this.#pool.length === 0) {
-        // Uncommitted writes may have deleted all committed keys.
+        // Give up if sampling has found nothing. That happens when uncommitted writes have deleted all committed keys.
         if (hasSampled && this.#pool.length === 0 && this.#walk === undefined) return undefined;
         this.#sample(tallies, budget);
         hasSampled = true;

@@ -4,9 +4,9 @@
  *     the disk    an empty commit, which shares its fsync with whatever is written then
  *     a link      a ping that fills more than one packet, and asks for nothing
  *
- * Probes run once per heartbeat while clients are active or any slave is sick. A sick slave holds no partitions, so
- * only probes can show its recovery. An idle slave reports only its clock, and seldom. This file does not judge the
- * results.
+ * Probes run once per heartbeat while clients are active, or while any slave is "sick", that is, judged faulty by the
+ * coordination server. A sick slave holds no partitions, and so has no traffic: only probes can show its recovery. An
+ * idle slave reports only its clock, and seldom. This file does not judge the results.
  */
 import { epoch, partition, type SlaveId } from '../../common/ids.ts';
 import { isBlocking, type LinkDelay } from '../../common/message/health.ts';
@@ -24,7 +24,10 @@ const IDLE_REPORT_MS = 2_000;
 /** Each slave probes only this many successors in name order, so that the cost does not grow with the cluster. */
 const PEERS_MAX = 4;
 
-/** Pads a ping to 1,600 bytes, more than an Ethernet frame. The items use epoch 0, so they obtain no lease. */
+/**
+ * Pads a ping to 1,600 bytes, more than an Ethernet frame. A ping's items normally request leases; these have epoch 0,
+ * and so obtain none.
+ */
 const PADDING: readonly PingItem[] = Array.from({ length: 100 }, () => ({
   partition: partition(0),
   epoch: epoch(0),
@@ -54,15 +57,16 @@ export function tendHealth(state: State): void {
 }
 
 /**
- * Updates health state from a new view. A suspected slave reports at once, to show whether only its heartbeats are lost
- * (U5).
+ * Updates the health state from a new cluster view. If the view shows this slave as suspected dead, it reports at once
+ * over TCP, to show that only its UDP heartbeats are being lost (U5).
  */
 export function noteView(state: State, view: View): void {
   const records = [...view.slaves.values()];
   state.health.isAnySick = records.some(({ sick, stage }) => sick !== undefined && stage !== 'dead');
   const own = view.slaves.get(state.host.self.slave);
   state.host.isSick = own?.sick !== undefined;
-  // Outside symmetric mode, clients can reach an owner directly, even if it was declared dead.
+  // An owner that was declared dead gets no commands from gateways. That makes it useless (`unwell`) only in a cluster
+  // of `piazza-server`s, since elsewhere clients can still reach it directly.
   const needsGateways = isSymmetric(view.settings);
   const unwell = records.filter(({ sick, stage }) => isBlocking(sick) || (needsGateways && stage === 'dead'));
   state.host.unwell = new Set(unwell.map(({ id }) => id));

@@ -1,5 +1,6 @@
 /**
- * Heartbeat sender: the main thread's side of the heartbeat worker.
+ * The main thread's side of the worker thread that sends heartbeats. It tells the worker this slave's identity, the
+ * target server, and which peers are silent ("unheard"). The worker reports "unknown" if that server does not know us.
  *
  *     main loop ── timer: turn ──► [shared counters] ◄── reads ── worker ── UDP ──► coordination server
  *         └────── identity, target, unheard ──────────────────────►  │

@@ -4,8 +4,8 @@
  * gigabytes and minutes, commits would stall, and the disk would seem hung.
  *
  * So the learner withholds its acknowledgement until the next checkpoint has begun, which stops the owner from sending.
- * Meanwhile it repeats an old acknowledgement, which tells the owner to wait (`sender.ts`). The learner does not count
- * as busy (B2), since it serves its other partitions normally.
+ * Meanwhile it repeats an old acknowledgement, so that the owner does not time out (`sender.ts`). The slave does not
+ * declare itself busy to the whole cluster (B2), since it serves its other partitions normally.
  */
 import { scaledToMemory } from '../../common/memory-limit.ts';
 import { CHECKPOINT_BYTES } from '../replication/checkpointer.ts';
@@ -16,7 +16,7 @@ import { hasFullMemtable } from '../write-stall.ts';
 function isAheadOfTables(replica: Replica, host: Host): boolean {
   const { size, bytes } = replica.table.memtables.active;
   const bytesMax = scaledToMemory(CHECKPOINT_BYTES);
-  // Many partitions may catch up at once.
+  // Many partitions may catch up at once, so the total over all memtables is limited, too.
   const hasManyBytes = bytes >= bytesMax || (size > 0 && host.heldBytes >= 2 * bytesMax);
   return host.damage === undefined && (hasFullMemtable(replica, host) || hasManyBytes);
 }

@@ -7,10 +7,13 @@
  *
  *     copy-begin ─► copy-offer: it was a member before ─► log since then ─► in sync ─► …
  *
+ * The first path is a full sync. The second is a partial resync, which a former member offers if it still has data.
+ * Entries that are no longer in memory then come from the backlog files.
+ *
  * Each part of the snapshot holds what is committed when it is read. The log is streamed in parallel, starting before
  * the first part, so it carries every later change. When the learner has nearly caught up, new writes are held back
- * briefly. Once the learner holds every proposed entry, the owner adopts the larger configuration. From then on every
- * write needs the new member.
+ * briefly. Once the learner holds every proposed entry, the owner adopts the larger configuration (member list), sends
+ * it to all members in a `probe`, and tells the coordination server. From then on every write needs the new member.
  *
  * This file does not know why a replica is added. The owner needs no permission to adopt the larger configuration,
  * because the coordination server has already journaled its epoch.
@@ -118,7 +121,8 @@ function refusalOf(replica: Replica, { epoch, base }: Order): string | undefined
 function begin(replica: Replica, grow: Grow, host: Host): void {
   const { partition } = replica;
   grow.askedAt = host.now;
-  // A salvaged store is never copied: even its WAL may be incomplete, and the learner would pass for intact (K8).
+  // A damaged store opened with `--salvage` is never copied: even its WAL may be incomplete, and the learner's copy
+  // would look intact (K8).
   if (isSalvaged(host)) return;
   host.out.send(grow.learner.member.slave, {
     kind: 'copy-begin',
@@ -283,7 +287,7 @@ function earlier(a: Buffer | undefined, b: Buffer | undefined): Buffer | undefin
 
 export function onLearnerAck(replica: Replica, item: AckItem, host: Host): void {
   const grow = growOf(replica);
-  // The learner may have cut off what it acknowledged in an earlier attempt.
+  // Ignore acknowledgements from an earlier attempt, since the learner may have discarded those entries since.
   if (grow?.base !== item.epoch || item.echo < grow.streamedAt || item.seq > replica.log.end.seq) return;
   if (item.isGap) return resend(replica, grow, item.seq, host);
   if (item.seq === grow.begin.seq) grow.withheldAt = host.now;
@@ -343,7 +347,7 @@ function startAdoption(replica: Replica, grow: Grow, host: Host): void {
   grow.heldBackUntil ??= after(host.now, HOLD_BACK_MS);
   persistLarger(replica, larger, host);
   host.out.afterDurable((durable) => {
-    // The replica may have been fenced meanwhile. The larger configuration was then never announced, and the fence has
+    // A failover (fence) may have begun meanwhile. The larger configuration was then never announced, and the fence has
     // overwritten what `persistLarger` stored.
     if (growOf(replica) !== grow || isFenced(replica)) return;
     adoptLarger(replica, larger, durable);

@@ -4,7 +4,8 @@
  *     data … data, `check` 7 ───► read in its turn, behind the data
  *                            ◄─── `checked` 7
  *
- * Only the links exchange them. The slave's state machine never sees them.
+ * The sender puts a numbered `check` behind its data, and the peer echoes the number once it has read that far. The
+ * connection layer (`peer-links.ts`) handles both frames; the slave's state machine never sees them.
  */
 import { open, seal, startFrame } from './envelope.ts';
 

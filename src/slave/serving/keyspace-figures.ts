@@ -9,10 +9,10 @@ import type { Memtable } from '../tables/memtable.ts';
 import { sumsOf } from '../tables/tables.ts';
 import { keysOfReplicas } from './scan.ts';
 
-/** The work budget with a warm store, which takes a few milliseconds. */
+/** The work budget if the store is in the page cache. This much work takes a few milliseconds. */
 const WARM = { reads: 8_192, samples: 2_048 };
 
-/** The work budget with a cold store, where each read may wait for the disk. */
+/** The work budget if the store is not fully in the page cache, so that each read may wait for the disk. */
 const COLD = { reads: 8, samples: 320 };
 
 const REPORTED_SAMPLES = 320;

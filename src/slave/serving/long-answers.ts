@@ -11,8 +11,8 @@
  * client, this slave joins the parts into one reply (`redis/session/gathering.ts`).
  *
  * All parts show the moment at which the command was evaluated: data in memory is captured, and the store keeps a
- * snapshot. So if this slave may reply PARTS, it may send the whole answer, even if the partition changes owner
- * meanwhile.
+ * snapshot. So ownership of the partition is checked only for the first reply, `PARTS`, which names the slave and the
+ * answer to fetch. The parts remain valid even if the partition changes owner meanwhile.
  */
 import { WriteSet } from '../../redis/keyspace/write-set.ts';
 import { partFrom } from '../../redis/types/answer-part.ts';

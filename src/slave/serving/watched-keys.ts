@@ -5,8 +5,8 @@
  *
  * Expiry, eviction and flushes need no counting: EXEC sees that the key no longer exists.
  *
- * Invariant: this owner has evaluated every entry logged since a key was watched. Any other log change replaces the
- * `WatchedKeys`, which invalidates all earlier watches.
+ * Invariant: no write escapes the count, because this owner has itself executed every write since a key was watched. If
+ * the partition's log changes in any other way, the `WatchedKeys` is replaced, which invalidates all watches.
  */
 import { databaseOf, type Key } from '../../common/ids.ts';
 import { isModification, type KeyChange } from '../../common/key-change.ts';
@@ -74,7 +74,10 @@ export class WatchedKeys {
     );
   }
 
-  /** Counts a command's writes. `swap` returns the database maps from before and after the command. */
+  /**
+   * Counts a command's writes. `swap` returns the mapping from clients' database numbers to stored ones, which SWAPDB
+   * changes, from before and after the command.
+   */
   note(changes: readonly KeyChange[], swap: () => Swap): void {
     for (const change of changes) {
       noteProgress();

@@ -111,7 +111,7 @@ export class AnswerCache {
 
   /** The value's expiry time, or 0 for none. */
   expiryOf(entry: number): number {
-    return this.#times[entry / 8 + 2] as number; // Every entry has a head.
+    return this.#times[entry / 8 + 2] as number; // In bounds: every entry has a header.
   }
 
   /** Copies the answer to `at`, and returns where it ends. */
@@ -235,11 +235,11 @@ export class AnswerCache {
   #isThere(place: number): boolean {
     const lap = this.#index[place + 1];
     if (lap === this.#lap) return true;
-    return lap === this.#lap - 1 && lap > 0 && (this.#index[place + 2] as number) >= this.#end; // As in `find`.
+    return lap === this.#lap - 1 && lap > 0 && (this.#index[place + 2] as number) >= this.#end; // In bounds.
   }
 
   #hasKey(place: number, bytes: Buffer, from: number, to: number): boolean {
-    const entry = this.#index[place + 2] as number; // As in `find`.
+    const entry = this.#index[place + 2] as number; // In bounds.
     if (this.#keyBytes(entry) !== to - from) return false;
     const ring = this.#ring;
     const shift = entry + HEAD_BYTES - from;
@@ -258,15 +258,15 @@ export class AnswerCache {
   }
 
   #homeOf(entry: number): number {
-    return this.#words[entry / 4 + 1] as number; // Every entry has a head.
+    return this.#words[entry / 4 + 1] as number; // In bounds: every entry has a header.
   }
 
   #keyBytes(entry: number): number {
-    return this.#words[entry / 4 + 2] as number; // As above.
+    return this.#words[entry / 4 + 2] as number; // In bounds.
   }
 
   #answerBytes(entry: number): number {
-    return this.#words[entry / 4 + 3] as number; // As above.
+    return this.#words[entry / 4 + 3] as number; // In bounds.
   }
 
   #bucketOf(hash: number): number {

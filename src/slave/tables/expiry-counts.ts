@@ -47,7 +47,7 @@ function meanIn(means: Map<number, Mean>, database: number): Mean {
 }
 
 export class ExpiryCounts {
-  /** The number of expiring keys, by stored database number. */
+  /** The number of expiring keys, by database number in the store, which after SWAPDB differs from the client's. */
   readonly #counts = new Map<number, number>();
   readonly #held = new Map<number, Mean>();
   readonly #sampled = new Map<number, Mean>();

@@ -3,8 +3,8 @@
  *
  *     u32 length of the name │ u32 length of the record, 0: deleted │ u16 database │ name │ record
  *
- * The record is laid out as in the store, so that a value is copied only once. The merge later adds the checksum and,
- * for a long key, the part of the name that the store key omits.
+ * The record (the value with its header) is laid out as in the store, so that a value is copied only once. The thread
+ * that merges the rows into the store adds the checksum and, if a key is too long for the store, the rest of its name.
  */
 import { type Key, keyElsewhere } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';

@@ -1,6 +1,6 @@
 /**
- * Compares the records that a backup has read with the count and digest (the sum) in the same snapshot, to detect
- * records lost to corruption (K5).
+ * Compares the records that a backup has read with the table's record count and digest (its "sum"), which are stored in
+ * the same snapshot. This detects records lost to corruption (K5).
  *
  * The check counts each record sent to the backup's reader once, and then reads the internal records itself. If the
  * reader skips keys, the check is abandoned, since the totals could not match. If the reader departs from store order,
@@ -36,7 +36,9 @@ export class SnapshotCheck {
     this.#last = this.#passed = this.#givenUp = dataSpan(id).from;
   }
 
-  /** Lets the snapshot drop this record if the reader is past it. Returns whether it may. */
+  /**
+   * Whether the snapshot may stop preserving this key's old value, because the reader is past it. Records that, if so.
+   */
   giveUp(key: Buffer): boolean {
     if (key.compare(this.#passed) >= 0) return false;
     this.#givenUp = this.#passed;

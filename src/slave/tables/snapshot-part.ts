@@ -29,7 +29,7 @@ export interface SnapshotPart {
 
 /**
  * Reads committed records in store order, up to about `limit`. Reading begins after the store key `after`, or at the
- * start if that is undefined. `after` may come from another generation of the partition's table.
+ * start if that is undefined. `after` remains valid if the partition's table has been replaced since the previous part.
  */
 export function snapshotPart(
   store: TableStore,

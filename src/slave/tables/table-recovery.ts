@@ -27,9 +27,9 @@ const PART = { records: 4_096, bytes: 4 << 20 };
 type Store = OrderedStore & Pick<TableStore, 'deferredCheck'>;
 
 /**
- * Loads a table at startup, and verifies all its records (I5) unless that is deferred. `guard` may catch damage in the
- * records.
- * @throws BrokenStore when a record or the sum does not match.
+ * Loads a table at startup, and verifies all its records (I5), unless a background thread is to do that later. `guard`
+ * wraps the verification, so that the caller can catch the error for damaged records.
+ * @throws BrokenStore if a record fails its checksum, or the records do not match the checkpoint's count and digest.
  */
 export function recoverTable(
   store: Store,
@@ -43,8 +43,8 @@ export function recoverTable(
 }
 
 /**
- * Loads the checkpoint record (sum) of the latest table in this incarnation, that is, since the last wipe. All other
- * stored tables become leftovers to delete (I17).
+ * Loads the checkpoint record (sum) of the partition's latest table in this `incarnation`, that is, since the replica
+ * was last wiped. The store may still hold other tables of the partition, which are queued for deletion (I17).
  */
 function recoverSum(store: OrderedStore, index: Partition, incarnation: number): Table {
   const all = tableIdsOf(index).flatMap((id) => storedSum(store, id, incarnation) ?? []);

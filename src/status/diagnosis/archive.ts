@@ -4,10 +4,13 @@ import { durationText } from '../../common/text/amounts.ts';
 import type { Finding } from './finding.ts';
 import { type Observations, whenText } from './observations.ts';
 
-/** The archive lag above which a warning is shown. It allows for a new leader's information being a minute old. */
+/**
+ * The archive lag above which a warning is shown. The archiver's progress is persisted only once a minute, so a newly
+ * elected leader may overestimate the lag by that much.
+ */
 const BEHIND_MS_MAX = 120_000;
 
-/** How long a gap remains a warning after it has ended. */
+/** How long a gap (a period that cannot be restored) remains a warning after it has ended. */
 const GAP_MS = 3_600_000;
 
 const warning = (text: string, advice: string): Finding => ({

@@ -150,7 +150,7 @@ export class TableReads {
     this.#changed = undefined;
   }
 
-  /** Checks a job's read against the index. */
+  /** Checks a read by the store's worker thread (a `Job`) against the index. */
   checkRead({ bytes, head, from, to }: KeyHeadReader): void {
     if (!this.#sources.index.agreesAt(bytes, head, from, to))
       throw unexpected(bytes.subarray(from, to), head !== undefined);

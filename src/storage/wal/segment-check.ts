@@ -1,4 +1,4 @@
-/** Reads a segment file again while the store runs, a piece at a time, and checks its commits (I14). */
+/** Rereads a WAL segment in the background, a piece at a time, to detect commits that are damaged on disk (I14). */
 import { RecordCheck } from '../../common/store/commit-record.ts';
 import { codeOf } from '../../common/util/thrown.ts';
 import { type EventLoop, type OpenFile, pause } from '../platform.ts';

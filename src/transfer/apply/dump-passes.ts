@@ -27,7 +27,7 @@ export interface DumpDeps {
   readonly spool: SpoolReader;
   readonly signal: AbortSignal;
   readonly isSkipped: IsSkipped;
-  /** Undefined if the search indexes come from another source. */
+  /** Undefined if this dump's search indexes are ignored, because they are copied from another source server. */
   readonly isIndexSkipped: IsSkipped | undefined;
   readonly partitions: number;
   /** The number of databases in the cluster. */
@@ -64,10 +64,11 @@ export class DumpPass {
     return obstacle === undefined ? undefined : new ApplyError(obstacle);
   }
 
-  /** Queues the whole dump. Resolves with the database in which the stream begins. */
+  /** Queues the whole dump. Resolves with the database that is selected when the replication stream begins. */
   async copy(sender: BatchSender, load: (library: Buffer) => Promise<void>): Promise<number> {
     const { queues } = sender;
-    // If an earlier run reached the stream, do not reload the libraries: the stream may have replaced them.
+    // If an earlier run has begun to apply the replication stream, do not reload the dump's function libraries: the
+    // stream may have replaced them.
     const hasLibraries = offsetAt(queues.appliedOffsetMax) !== undefined;
     const order = new SlotOrder(queues.partitions, this.#deps.sweepBytes);
     let position = 0;

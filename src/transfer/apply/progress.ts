@@ -1,4 +1,7 @@
-/** The progress of an applier, and the ways in which it can end. */
+/**
+ * The progress and the possible outcomes of the applier, which writes a source Redis' dump, and then its replication
+ * stream, to the cluster during a live migration (a move).
+ */
 
 export interface ApplyProgress {
   /** The dump is read twice: nothing is written before all of it was checked. */

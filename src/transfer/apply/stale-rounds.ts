@@ -1,9 +1,10 @@
 /**
- * Persists the names of stale keys in the spool, and copies these keys from the source in repeated rounds. A key is
- * stale if a replicated command on it was not applied (`stale-keys.ts`).
+ * During a migration from Redis, a key becomes *stale* if a replicated command on it cannot be applied
+ * (`stale-keys.ts`). This file copies stale keys directly from the source, in repeated rounds. It also persists their
+ * names in the spool, the local directory that buffers the replication stream.
  *
- * Invariant: a stale key is recorded in the spool before an applied offset passes a skipped command on it, and stays
- * there until a copy has made up for that command.
+ * Invariant: a stale key's name is durable before the cluster's applied offset moves past the skipped command, and is
+ * kept until the key has been copied. So a restart cannot forget the key.
  */
 import type { Key } from '../../common/ids.ts';
 import { partitionOfKey } from '../../common/slot.ts';
@@ -49,7 +50,9 @@ export class StaleRounds {
     this.#deps = deps;
   }
 
-  /** While this is false, no batch may be sent, and no part of the spool deleted. */
+  /**
+   * Whether all stale keys are saved. Until then, no commands may be sent to the cluster, or deleted from the spool.
+   */
   get isDurable(): boolean {
     return this.#version === this.#deps.stale.version;
   }
@@ -101,7 +104,7 @@ export class StaleRounds {
       partitions.filter((partition) => !queues.advanceTo(partition, positionInStream(offset))).length > 0;
     if (areBehind()) await sender.until(() => !areBehind());
     const end = await copier.copy(keys, signal);
-    // After a failover, the copy may have writes that the new master never got.
+    // If the source fails over, the copied values may include writes that its new master never got.
     const isSameHistory = (): boolean => spool.replicationId === replicationId;
     const isRead = await this.#changes.until(() => stream.point.offset >= end || !isSameHistory(), signal);
     if (!isRead || !isSameHistory()) return;

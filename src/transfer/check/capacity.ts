@@ -17,7 +17,10 @@ const DISK_BYTES_PER_BYTE = 2;
 const BACKLOG_BYTES_MIN = 64 << 20;
 const BREAK_SECONDS = 60;
 
-/** `spoolFreeBytes` is undefined if there is no spool, or its free space is unknown. */
+/**
+ * `spoolFreeBytes` is the free space for the spool, the local directory that buffers the source's dump and replication
+ * stream. It is undefined if it is unknown, or the move uses no spool.
+ */
 export function capacityFindings(
   sources: readonly SourceFacts[],
   cluster: ClusterFacts,

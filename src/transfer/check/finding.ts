@@ -1,4 +1,4 @@
-/** Types for the check that precedes a move: facts about the source and the cluster, and the resulting findings. */
+/** Types for the check before a migration (a move): facts about the source and the cluster, and the findings. */
 import type { Status } from '../../common/message/admin.ts';
 
 export interface CheckFinding {

@@ -1,4 +1,4 @@
-/** Findings about how one source is set up. */
+/** The check before a migration from Redis: findings about how one source server is set up. */
 import { VERBATIM_SCRIPTS } from '../apply/stream-reader.ts';
 import type { CheckFinding, SourceFacts } from './finding.ts';
 

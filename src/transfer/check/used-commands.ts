@@ -1,4 +1,7 @@
-/** Findings about the commands that the sources have run since their statistics were reset. */
+/**
+ * The check before a migration from Redis (a move): findings about the commands that the source servers have run since
+ * their statistics were reset.
+ */
 import { counted } from '../../common/text/amounts.ts';
 import { facts } from '../../redis/commands/facts.ts';
 import { adviceFor } from '../../redis/commands/refused.ts';

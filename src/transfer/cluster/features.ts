@@ -6,7 +6,7 @@ import { type Feature, versionHas, featureVersionOf } from '../../common/feature
 import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 
-/** A Redis has no feature version, and counts as supporting everything. */
+/** If the target is a Redis, it refuses Piazza's status command, and is assumed to support every feature. */
 export async function clusterSupports({ cluster, call }: Context, feature: Feature): Promise<boolean> {
   try {
     return versionHas(featureVersionOf(await cluster.status(call)), feature);
@@ -16,7 +16,7 @@ export async function clusterSupports({ cluster, call }: Context, feature: Featu
   }
 }
 
-/** A Redis counts as one partition. */
+/** The target's number of partitions. A Redis, which refuses Piazza's status command, counts as one partition. */
 export async function partitionsOf({ cluster, call }: Context): Promise<number> {
   try {
     return (await cluster.status(call)).partitions;

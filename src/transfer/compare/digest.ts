@@ -2,9 +2,9 @@
  * Computes a digest of a value: a few checksums that do not depend on the value's encoding, or on how it is ordered and
  * split when read.
  *
- * Expired data counts as absent, because a cluster keeps it during a move. A stream's digest omits what sources do not
- * always replicate: consumers without pending ids, how often and when ids were delivered, and the counts of added and
- * read entries.
+ * Expired data counts as absent, because Piazza does not remove it while a migration from Redis runs. A stream's digest
+ * omits what Redis does not always replicate: consumers without pending ids, how often and when ids were delivered, and
+ * the counts of added and read entries.
  */
 import { checksum } from '../../common/util/checksum.ts';
 import { EMPTY } from '../../common/util/empty.ts';

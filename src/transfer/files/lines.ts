@@ -5,8 +5,8 @@
 import { PlainText } from '../../common/io/plain-text.ts';
 
 /**
- * Enough for an export's largest collection (32 MiB) with each byte as a six-character escape, its key, and a value of
- * 128 MiB in base64.
+ * The longest line. An export has one key per line, so this leaves room for the key, a collection of 32 MiB with each
+ * byte as a six-character escape, and a value of 128 MiB in base64.
  */
 export const LINE_BYTES_MAX = 400 * 1024 * 1024;
 

@@ -1,6 +1,7 @@
 /**
- * One attempt at `move-in`, by PSYNC or by scan, under one move id. It ends when the move is cut over, given up or
- * interrupted, or must start over.
+ * One attempt at a live migration from Redis (`move-in`), under one move id. It either replicates the source (PSYNC) or
+ * scans its keys. The attempt ends at the cut-over, when this cluster takes over from the source, or when the move is
+ * given up, is interrupted, or must start over.
  */
 import { counted } from '../../common/text/amounts.ts';
 import { AbortedError, PiazzaError } from '../../client/errors.ts';
@@ -21,8 +22,8 @@ import { SourceFence } from './source-fence.ts';
 import { CountWriteDetector, StreamWriteDetector, type WriteDetector } from './write-detectors.ts';
 
 /**
- * The timeout for committing the cut-over, which must outlast a failover of the cluster. Otherwise the cluster may
- * still commit after the source was made writable again.
+ * The timeout for committing the cut-over in the cluster. A failed cut-over makes the source writable again. So the
+ * timeout must outlast a failover, or the cluster might still commit afterwards, and both sides would accept writes.
  */
 const COMMIT_MS_MAX = 10_000;
 const LISTEN_STEP_MS = 1_000;
@@ -44,7 +45,7 @@ interface Way {
 }
 
 export class Attempt {
-  /** Whether the attempt reached the phase `following`. */
+  /** Whether the attempt has finished the initial copy, and gone on to follow the source's writes. */
   hasFollowed = false;
   readonly #deps: AttemptDeps;
   #isCutOver = false;

@@ -7,7 +7,7 @@ import { freeBytesAt } from '../spool/spool.ts';
 
 export interface CheckOptions {
   readonly skip: readonly string[];
-  /** The spool's directory, or undefined if there is no spool. */
+  /** The directory that will buffer the source's dump and replication stream, if the migration needs one. */
   readonly dir: string | undefined;
 }
 

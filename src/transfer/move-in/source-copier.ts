@@ -26,7 +26,7 @@ export interface CopierDeps {
   readonly moveId: string;
   /** The index of this source. */
   readonly index: number;
-  /** The replication id of the stream in the spool. */
+  /** The id of the source's replication stream, as received so far. */
   readonly replicationId: () => string;
   readonly say: (line: string) => void;
 }

@@ -1,7 +1,7 @@
 /**
- * The servers that a move copies from: a single server, or the masters of a Redis Cluster. Each has a connection for
- * commands such as INFO and CONFIG. That connection is reopened on demand, and survives an interrupt, so that an
- * aborted cut-over can still make the source writable again.
+ * The servers that a live migration (a move) copies from: a single server, or the masters of a Redis Cluster. Each has
+ * a connection for commands such as INFO and CONFIG, which is reopened on demand. It stays usable after Ctrl-C: the
+ * cut-over blocks writes at the source, and if it is aborted, it needs the connection to unblock them.
  */
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { Context } from '../context.ts';
@@ -76,7 +76,8 @@ export class Source {
   }
 
   /**
-   * Like `master`, but throws if the source is a replica. Used by moves that cannot tell when a replica has caught up.
+   * Like `master`, but throws if the source is a replica. A move that scans keys uses this, because it cannot tell when
+   * a replica has caught up with its master.
    */
   async ownMaster(): Promise<Server> {
     const server = await this.server();

@@ -1,6 +1,6 @@
 /**
- * Moves data by reading keys, in either direction: subscribes to key changes, scans all keys, and then copies the keys
- * reported as changed.
+ * Migrates data into or out of Piazza by reading keys: subscribes to the source's key changes, scans all keys, and then
+ * copies the keys reported as changed, in repeated rounds.
  *
  * The mover persists no state. After a start, a broken link, a failover or a flush it scans both sides again, which is
  * idempotent.

@@ -1,4 +1,7 @@
-/** A Redis or Piazza as the target of a move by scan. A `Writer` for that kind of server sends the commands. */
+/**
+ * A Redis or Piazza as the target of a migration that scans and copies keys. A `Writer` for that kind of server sends
+ * the commands.
+ */
 import type { Key } from '../../common/ids.ts';
 import { dumpOf } from '../../redis/scripting/library-dump.ts';
 import { RefusedError } from '../../client/errors.ts';

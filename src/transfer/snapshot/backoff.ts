@@ -6,8 +6,9 @@ import type { Context } from '../context.ts';
 const RETRY_MS_MAX = 30_000;
 
 /**
- * How long to retry while a slave answers WAIT. A snapshot may wait for two checkpoints, and in a large store each
- * checkpoint reads and writes tens of thousands of scattered pages.
+ * How long to retry while a slave answers WAIT, which means that it must first flush (checkpoint) recent writes to its
+ * store. That may take two checkpoints, and in a large store each reads and writes tens of thousands of scattered
+ * pages.
  */
 const CHECKPOINTS_MS = 600_000;
 

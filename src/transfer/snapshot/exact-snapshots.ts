@@ -1,5 +1,6 @@
 /**
- * Reads the whole cluster as it was at one instant.
+ * Reads the whole cluster as it was at one instant. The capitals are snapshot commands and the slaves' replies: OPEN
+ * registers a snapshot, FILL writes the slave's in-memory data to its store, and GONE means that the snapshot is lost.
  *
  *     OPEN ─► FILL, until little is left to write ─► HOLD ─► all have answered HELD ─► TAKE ─► pages, by turns
  *       ▲                                             └───────── a slave says no ◄──────┘          │

@@ -25,9 +25,9 @@ const TELL_MS = 1_000;
 const RENEW_MS = 10_000;
 
 /**
- * How long the pauses that a slave requests are honoured in full. A slave requests pauses twelve times as long as its
- * work (`rests.ts`). At that pace gigabytes would take hours, and the old values kept for the snapshot would use much
- * disk. So after this time the pauses shrink, down to `REST_SHARE_MIN` of the request.
+ * For how long a backup fully honours the pauses between pages that a busy slave requests. Each is twelve times as long
+ * as the page took to build (`rests.ts`). At that pace gigabytes would take hours, and the old values kept for the
+ * snapshot would use much disk. So after this time the pauses shrink, down to `REST_SHARE_MIN` of the request.
  */
 const FULL_RESTS_MS = 60_000;
 const REST_SHARE_MIN = 1 / 6;
@@ -122,7 +122,7 @@ export class SnapshotWords {
     return reply instanceof Simple ? reply.text : strange(word);
   }
 
-  /** Works even after an interrupt. If closing fails, the snapshot expires in a minute. */
+  /** Closes a snapshot, even if the backup was aborted. If that fails, the snapshot expires in a minute. */
   async close(index: number, name: Buffer): Promise<void> {
     this.#open.delete(name);
     await this.#tell('CLOSE', index, name);

@@ -3,8 +3,8 @@
  *
  * Invariant: no stale series is exported. A standby, an isolated leader and a deposed leader omit the cluster metrics.
  *
- * Events are counted from the state machine's effects. A `fence` or `grow` (add a replica) message that is resent after
- * a reconnection is counted once.
+ * Events are counted from the messages that the coordinator sends. A `fence` (start a partition's new epoch) or `grow`
+ * (add a replica) that is resent after a slave has reconnected is counted once.
  */
 import { uncertainCauses } from '../../../common/fault.ts';
 import type { Finding } from '../../../status/diagnosis/finding.ts';

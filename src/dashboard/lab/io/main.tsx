@@ -1,4 +1,7 @@
-/** The entry point of the laboratory's page: opens the run that the link describes, and keeps the link up to date. */
+/**
+ * The entry point of the laboratory, a page that simulates a cluster in the browser. It opens the simulation run that
+ * the URL's fragment describes, and keeps the fragment up to date.
+ */
 import { render } from 'preact';
 
 import { prepare } from '../../io/theme.ts';

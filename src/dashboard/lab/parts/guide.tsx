@@ -1,4 +1,4 @@
-/** The laboratory's guided tour, which leads the user through six scenarios, one step at a time. */
+/** The guided tour of the in-browser cluster simulation (the lab): six scenarios, shown one step at a time. */
 import { useMemo, useState } from 'preact/hooks';
 
 import type { Lab } from '../io/lab.ts';

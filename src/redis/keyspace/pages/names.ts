@@ -21,7 +21,7 @@ export function namedKey(name: Buffer): Buffer {
 
 export const nameIn = (key: Buffer): Buffer => key.subarray(CHECKSUM_BYTES);
 
-/** The checksums of the names in a record. */
+/** The checksums of the names in a record, which is a small collection packed into one buffer instead of a tree. */
 export function checksumsOf(record: Packed): Uint32Array {
   const sums = new Uint32Array(record.size);
   for (let place = 0; place < record.size; place += 1) {

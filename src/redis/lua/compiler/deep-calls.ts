@@ -218,8 +218,8 @@ export class DeepCalls implements Resumable {
   }
 
   /**
-   * Drops the frames of a call that has ended. A script may keep a failed coroutine, whose frames were never charged to
-   * the budget.
+   * Drops the frames of a call that has ended. Otherwise a script that keeps a failed coroutine would hold on to memory
+   * that was never charged to its budget.
    */
   #forgetIfOver(): void {
     if (!this.hasYielded) this.#waiting.length = 0;

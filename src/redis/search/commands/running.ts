@@ -1,6 +1,6 @@
 /**
- * Runs a search job. A command that can be resumed by a later request (a step) runs for one time slice. Any other
- * command runs to completion, within the script time limit.
+ * Runs a search job. If the caller can resume the job with a later request (`Call.step` is set), it runs for one time
+ * slice. Otherwise, as in a transaction or script, it runs to completion, within the script time limit.
  */
 import { fault } from '../../../common/fault.ts';
 import type { Reply } from '../../../common/reply.ts';

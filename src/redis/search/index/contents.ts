@@ -36,8 +36,8 @@ import { RECORD_BYTES_MAX } from '../../commands/limits.ts';
 interface Provisional {
   readonly row: number;
   /**
-   * Identifies the version. This is a copy of the record, or the written entry itself if the document is split into
-   * pages, because its record then lacks the contents.
+   * Identifies the version: a copy of the key's stored value. For a document that is split into pages, that value only
+   * points to the pages, so the `Entry` object of the write is kept instead, and compared by identity.
    */
   readonly version: Buffer | Entry;
 }
@@ -60,8 +60,8 @@ export class Contents {
   readonly live = new LiveRows();
   readonly expiries: Expiries;
   /**
-   * Whether `keys` holds every key under the prefixes, of any type, so that KEYS can use it (Q17). False for the empty
-   * prefix, where it would slow down every SET.
+   * Whether `keys` holds every key under the index's prefixes, of any type, so that the KEYS command can use it (Q17).
+   * False if a prefix is empty: that matches all keys, so every SET would have to update the index.
    */
   readonly listsKeys: boolean;
   /** Whether the initial build is complete: `fill` has been called for every key that existed beforehand. */

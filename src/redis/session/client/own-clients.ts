@@ -12,8 +12,8 @@
  * | `is-blocked id` | 1 or 0 |
  * | `target id` | 1 if the client is here. It is then sent invalidations (`tracking/redirects.ts`) |
  *
- * A server that starts or reconnects learns the CLIENT PAUSE state from the item `pause`. Every PAUSE and UNPAUSE
- * increments a version, so that a server that missed an UNPAUSE cannot reinstate the pause.
+ * Servers also send each other their CLIENT PAUSE state whenever they connect. Every PAUSE and UNPAUSE increments a
+ * version, so that a server that missed an UNPAUSE cannot reinstate the pause.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';

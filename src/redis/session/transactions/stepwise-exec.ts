@@ -4,6 +4,9 @@
  *     plan ─► early effects ─► the owner runs the commands on keys ─┬─► keyless commands, in order ─► one reply
  *                                                                   └─► aborted: early effects are undone
  *
+ * Early effects are those of commands such as SUBSCRIBE, which must already be in force when the partition's owner runs
+ * the commands on keys (`early-effects.ts`).
+ *
  * Each step runs as if the client had sent it, but its reply is captured (`protocol/diversion.ts`). Meanwhile the
  * client's later commands wait, and push messages for it are queued behind the EXEC reply.
  */
@@ -19,7 +22,10 @@ import { ExecPlan, type Known } from './exec-plan.ts';
 import type { OwnerStep, Queued, Step } from './transaction.ts';
 
 export interface StepwiseDeps extends EarlyDeps, Known {
-  /** `run` and `send` answer, defer or hold back, as for a command from the client. */
+  /**
+   * `run` executes a command here, and `send` at the partition's owner. Both reply through the client's connection, now
+   * or later, as if the client had sent the command.
+   */
   run(command: Queued): void;
   send(step: OwnerStep): void;
 }

@@ -20,8 +20,8 @@ export function create(stream: Stream, writeSet: WriteSet): void {
 }
 
 /**
- * The current time for computing idle times. It comes from the partition's clock: with the wall clock, all pending
- * entries might suddenly look idle after a failover.
+ * The current time for computing idle times. It comes from the partition's own clock, which continues across a
+ * failover. The new owner's wall clock might be ahead, and make all pending entries look idle at once.
  */
 export const nowOf = ({ now }: Time): number => Math.floor(now);
 

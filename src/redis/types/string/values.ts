@@ -106,8 +106,8 @@ const getex: Write = (args, writeSet) => {
   const existing = writeSet.get(name);
   if (existing === undefined) return undefined;
   if (instant === undefined || instant === existing.expiresAt) return existing.value;
-  // A paged string keeps its stored entry. Any other string is stored with the same buffer as the reply, so that the
-  // reply cache (for retried writes) needs no separate copy.
+  // For a string that is split into pages, only the expiry time is rewritten. Any other string is rewritten from the
+  // same buffer as the reply, so that the cache of replies (for retried writes) needs no separate copy.
   const stored = writeSet.entry(name);
   writeSet.put(name, { ...(stored?.isCollection === true ? stored : existing), expiresAt: instant });
   return existing.value;

@@ -112,8 +112,8 @@ export class SavedFiles {
   }
 
   /**
-   * Detects whether Valkey ran here. Dumps must suit the server that a user would return to, because Redis and Valkey
-   * cannot read each other's hashes with expiring fields.
+   * Detects from the dumps in the directory whether Piazza has replaced a Valkey. New dumps must be readable by the
+   * server that a user would return to, and Redis and Valkey cannot read each other's hashes with expiring fields.
    */
   async family(): Promise<Family | undefined> {
     const folders = [this.#folder, `${this.#folder}${KEPT}`];

@@ -4,7 +4,8 @@
  *     the memtables, which no checkpoint will store ─┐
  *     the store, without damaged pages and records ─┴─► without collections that lack a page
  *
- * No real snapshot is needed, because a damaged slave accepts no writes. Which records are missing is not known.
+ * The memtables hold recent writes in memory; a damaged slave no longer flushes (checkpoints) them to its store. It
+ * also accepts no writes, so no real snapshot is needed. Which records are missing is not known.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
@@ -81,7 +82,10 @@ export class Salvage {
     return undefined;
   }
 
-  /** Checks a whole collection before its first part is sent, since the reader cannot take a part back. */
+  /**
+   * Checks that all pages of a large collection are readable. This precedes sending its first part, since the backup
+   * client cannot discard the parts that it has already received.
+   */
   #hasAllPages(record: StoredRecord): boolean {
     const entry = decodeRecord(record.key, record.value);
     if (!isLargeEntry(entry)) return true;

@@ -111,7 +111,7 @@ export class BlockingCommands {
     if (!waiter.isServed) this.#end(waiter);
   }
 
-  /** Triggers a step, so that the state machine handles ready keys and finished probes. */
+  /** Triggers a step of the state machine, so that it handles ready keys and finished liveness probes of gateways. */
   wakeMachine(): void {
     this.#host.feedSoon(() => ({ kind: 'requests', requests: [] }));
   }
@@ -126,7 +126,7 @@ export class BlockingCommands {
       this.#retryLater(known, waiter.rule.retryMs?.(args));
       return reply;
     }
-    // Notify the gateway of the drop: if it resends the command, the dedup table may still answer "blocked".
+    // Tell the gateway that the waiter is gone: if it resends the command, it may get the cached answer "blocked".
     if (waiter.gateway !== undefined) this.withdraw(waiter);
     this.forget(waiter);
     return waiter.gateway === undefined && typeof reply === 'number' ? NO_LIST : reply;

@@ -19,7 +19,7 @@ export const isGreeting = ([name, word]: readonly Buffer[] = []): boolean =>
 export const badNumber = new Failure('ERR a write has a number from 0 to 2^48 - 1');
 export const badGreeting = new Failure('ERR a gateway must send its id (16 hex digits) and its start number');
 
-/** Parses a write's sequence number, or a gateway's start number. */
+/** Parses a write's sequence number, or the number that tells a gateway's restarts apart. */
 export function numberIn(bytes: Buffer | undefined): number | undefined {
   const text = textOf(bytes);
   const number = /^\d{1,15}$/.test(text) ? Number(text) : Infinity;
@@ -36,6 +36,6 @@ export function senderIn([id, start, word]: readonly Buffer[]): Sender | undefin
 
 export const notThatSlave = new Failure('ERR this is not the slave that was meant');
 
-/** Whether a greeting is addressed to another slave process, judging by its nonce (I18). */
+/** Whether a greeting is addressed to another slave process. `nonce` is this process's random id (I18). */
 export const isForOther = (words: readonly Buffer[], nonce: string): boolean =>
   words.map(textOf).some((word) => word.startsWith(MEANT_FOR) && word !== MEANT_FOR + nonce);

@@ -82,8 +82,8 @@ function move(dir: string): string {
 }
 
 /**
- * Deletes all but the `kept` newest folders, and returns the deleted ones. They must not hold the last copy of any
- * data.
+ * Deletes all but the `kept` newest `damaged.N` folders, and returns the deleted ones. The caller must be sure that
+ * they do not hold the last copy of any data.
  */
 export async function deleteSetAside(dir: string, kept: number): Promise<readonly string[]> {
   const folders = numbersIn(dir)

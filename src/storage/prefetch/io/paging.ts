@@ -43,7 +43,7 @@ function isOnZfs(fd: number): boolean {
   try {
     return statfsSync(`/proc/self/fd/${fd}`).type === ZFS;
   } catch {
-    // Without /proc, `HeededCache` detects ZFS by its behaviour.
+    // Without /proc the file system is unknown. On ZFS, `HeededCache` then notices that prefetching has no effect.
     return false;
   }
 }

@@ -1,8 +1,9 @@
 /**
  * The JSON document at a key, as a command reads and changes it.
  *
- * A small document is a single record. Its text is split into pieces on B+ tree pages when it is set to more than 256
- * KiB, or is longer than 16 KiB after a change. Overwriting the whole document can make it a single record again.
+ * A small document is stored as a single value (a record). Its text is split into pieces on B+ tree pages if it exceeds
+ * 256 KiB when written as a whole, or 16 KiB after a partial update. Overwriting the whole document can make it a
+ * single record again.
  *
  * Invariants
  *   1. A change rewrites only the pieces that it touches, and their short neighbours.

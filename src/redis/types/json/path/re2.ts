@@ -1,7 +1,4 @@
-/**
- * Regular expressions that take linear time. The dashboard's laboratory runs in a browser, and uses `build/re2.ts`
- * instead.
- */
+/** Regular expressions that take linear time. The dashboard's in-browser simulation uses `build/re2.ts` instead. */
 // eslint-disable-next-line no-restricted-imports -- it loads pure functions
 import { createRequire } from 'node:module';
 

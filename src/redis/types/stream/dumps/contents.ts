@@ -61,8 +61,8 @@ const ADDED_MAX = 2n ** 63n - 1n;
 const atMost = (added: bigint): bigint => (added > ADDED_MAX ? ADDED_MAX : added);
 
 /**
- * Clamps a time to the safe integers. A restored time may already be at that limit, and a correction of the partition's
- * clock would then push it beyond what a dump may hold.
+ * Clamps a time to the safe integers, the most that a dump may hold. A time from RESTORE may already be at that limit,
+ * and converting it between the partition's clock and the wall clock could push it beyond.
  */
 const exact = (time: number): number =>
   Math.max(-Number.MAX_SAFE_INTEGER, Math.min(time, Number.MAX_SAFE_INTEGER));
