@@ -23,12 +23,12 @@ export interface Row {
   swaps: number;
 }
 
-/** A segment, and the period for which its entries are counted. */
+/** A segment (one file of archived log entries), and the period for which its entries are counted. */
 export type Counted = readonly [Segment, Interval];
 
 /**
- * The segments that cover a period. Concurrent archivers store the same entries in separate branches, so each moment is
- * counted only from the newest branch that covers it.
+ * The segments that cover a period. Each segment names its predecessor (parent), so concurrent archivers create
+ * separate branches with the same entries. Each moment is therefore counted only from the newest branch that covers it.
  */
 export function segmentsWithin(tree: SegmentTree, { from, to }: Interval): readonly Counted[] {
   const found: Counted[] = [];
@@ -39,7 +39,8 @@ export function segmentsWithin(tree: SegmentTree, { from, to }: Interval): reado
       const segment = tree.at(index);
       const parent = tree.parentOf(index);
       if (segment.cutAt <= from) break;
-      // A segment has only entries after its parent's `complete` time.
+      // The earlier segments hold every entry up to the parent's `complete` time, so this segment has only later
+      // entries.
       const begin = parent?.complete ?? segment.complete;
       if (begin < within.to) found.push([segment, within]);
       end = Math.min(end, begin);
@@ -94,8 +95,8 @@ export class Changes {
   }
 
   /**
-   * Counts a change of the database map as a flush or a swap. The map also changes once a discarded database's keys are
-   * gone, which is not counted.
+   * Counts a change of the database map as a FLUSHDB or a SWAPDB. The map changes again when the keys of a flushed
+   * database have been deleted in the background; that change is not counted.
    */
   #countMap(row: Row, { isDeleted, buffer, from, to }: EffectReader): void {
     const before = this.#map;

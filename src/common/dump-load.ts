@@ -33,10 +33,10 @@ export interface Age {
   readonly bytes?: number | undefined;
   /**
    * Set if the files hold neither keys nor commands, but may be the result of a FLUSHALL. `bytes` is then not 0, so
-   * that version 0.2.0 does not mistake them for the files of an unused Redis.
+   * that Piazza 0.2.0 does not mistake them for the files of a Redis that never had a key.
    */
   readonly isEmptied?: boolean | undefined;
-  /** Set for all append-only files. Version 0.2.0 reads a field of this name, and then does not choose by timestamp. */
+  /** Set for all append-only files. The flag keeps Piazza 0.2.0 from choosing the host to load from by timestamp. */
   readonly isRewritten?: boolean | undefined;
   /**
    * `commands` and `covers` are used only by version 0.2.0. They must be passed on, or that version would choose among
@@ -107,7 +107,8 @@ export const isLoadingAt = (load: DumpLoad | undefined, slave: string): boolean 
 export function isAsNew(a: Age, b: Age): boolean {
   if (haveSameContent(a, b)) return true;
   if (a.history === undefined || a.history.id !== b.history?.id) return false;
-  // FLUSHALL saves its empty dump before the offset counts that command.
+  // FLUSHALL saves its empty dump before the offset counts that command. So at equal offsets, an empty dump and a
+  // non-empty dump hold different data.
   if (a.history.offset === b.history.offset) return !isEmpty(a) && !isEmpty(b);
   return a.history.offset > b.history.offset;
 }

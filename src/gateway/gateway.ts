@@ -1,6 +1,8 @@
 /**
  * The gateway: accepts any key from any client and forwards the command to the slave that owns it. Each partition has a
- * "lane", a queue that keeps its commands in order (`lane.ts`). A "link" is a connection to a slave.
+ * "lane", a queue that keeps its commands in order (`lane.ts`). An open lane sends commands at once; a blocked lane
+ * holds them, as during a failover. A "link" is a connection to a slave. A "reader" keeps one client's reads of a
+ * partition at one replica.
  *
  *    commands ──► route ──► lane ──► link ──► send        (one write for each slave in a step)
  *                     └───► reader ──► read link ──► ask  (reads, where followers may answer them)
@@ -116,7 +118,10 @@ export type Input =
       readonly unavailable: ReadonlySet<Partition>;
       readonly now: Instant;
     }
-  /** `slackMs`: how much longer than usual slaves may take, because the hosts are overloaded. `busyAt`: see `State`. */
+  /**
+   * `slackMs`: how much longer than usual slaves may take, because the hosts are overloaded. `busyAt`: when a slave was
+   * last known to be busy with long work.
+   */
   | {
       readonly kind: 'tick';
       readonly now: Instant;

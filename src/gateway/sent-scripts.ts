@@ -13,7 +13,7 @@ import type { NamedText } from '../redis/scripting/script-book.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
 import type { Link } from './state.ts';
 
-/** A slave keeps about this multiple of `largeBytes` in script texts per link: 4 MiB. */
+/** A slave keeps script texts of about this many times `largeBytes` (the size of a large command) per link: 4 MiB. */
 const LARGE_COMMANDS = 16;
 
 const FORGET = encodeCommand(['PIAZZA', 'SCRIPT']);

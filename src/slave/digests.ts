@@ -5,9 +5,9 @@
  * all members checkpoint at the same entry (`replication/checkpointer.ts`), and keep that digest until the next such
  * entry.
  *
- * The parts of a full sync are read at different log positions, so a new member's table is not exact at first. The
- * member records the end of its log when it is first asked for digests (`exactFrom`), and reports none for earlier
- * positions. All parts were read at or before that position.
+ * A full sync copies a table in parts, which are read at different log positions. So a new member's table matches no
+ * single position at first. The member records the end of its log when it is first asked for digests (`exactFrom`), and
+ * reports no digests for earlier positions. All parts were read at or before that position.
  */
 import type { Partition } from '../common/ids.ts';
 import type { PartitionDigests } from '../common/message/control.ts';

@@ -6,7 +6,8 @@
  *
  * The simulated cluster on the laboratory page uses the same messages. All times are in milliseconds since 1970.
  *
- * There can be thousands of partitions, so each is encoded as a short row, `phase members [wanted [learner]]`:
+ * There can be thousands of partitions, so each is encoded as a short row, `phase members [wanted [learner]]`. The
+ * phase is an index into `PHASES`, where `open` means available for reads and writes:
  *
  *     0 s1,s2               open, s1 is the owner, s2 has a replica, and that is as it should be
  *     2 s1,s2 s1,s3 s3      unavailable; s1 and s3 should hold it, and it is being copied to s3

@@ -1,6 +1,6 @@
 /**
- * One stream of records, from a source into a sink. A large value is split into several records; all but the last have
- * `goesOn`.
+ * Copies a stream of records (keys with their values) from a source into a sink, as for a backup. A large value is
+ * split into several records; all but the last have the flag `goesOn`.
  */
 import { RefusedError } from '../client/errors.ts';
 import type { KeyRecord } from '../common/key-record.ts';

@@ -64,7 +64,7 @@ const isUnwanted = ({ type }: DumpRecord, { isStringsOnly }: RestoreOptions): bo
 const mayLeaveOut = (kind: Kind, { isPartly, isStringsOnly }: RestoreOptions): boolean =>
   isPartly || (isStringsOnly && !isTooLarge(kind));
 
-/** Only the last part of a collection tells whether the whole collection could be read. */
+/** A large collection is read as several records (parts). Only the last tells whether all of it could be read. */
 const isLastPart = ({ goesOn }: DumpRecord): boolean => goesOn !== true;
 
 const hasValue = (record: DumpRecord): record is DumpRecord & { readonly value: Buffer } =>

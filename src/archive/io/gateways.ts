@@ -46,7 +46,7 @@ export class Gateways {
     this.#reach = reach;
   }
 
-  /** The current time by the archive's clock, which is the median of all wall clocks (`clock.ts`). */
+  /** The current time by the archive's clock: the median of the slaves' wall clocks and our own (`clock.ts`). */
   now(): number {
     return this.#clock.timeAt(this.#reading());
   }

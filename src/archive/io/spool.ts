@@ -22,7 +22,7 @@ const OWNER = 'spool.json';
 export interface Owner {
   readonly cluster: string;
   readonly archive: string;
-  /** The key's `ArchiveKey.check`. */
+  /** The fingerprint of the archive's encryption key (`ArchiveKey.check`). */
   readonly key?: string | undefined;
 }
 

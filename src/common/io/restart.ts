@@ -12,8 +12,8 @@ import { startPrompt } from './priority.ts';
 const VARIABLE = 'PIAZZA_RESTARTS';
 
 /**
- * The maximum number of restarts within `PERIOD_MS`. Restarts repair corrupted data, and a disk that corrupts data more
- * often than this needs an operator.
+ * The maximum number of restarts within `PERIOD_MS`. A server restarts to discard corrupted data and rebuild it from
+ * other replicas. A disk that corrupts data more often than this needs an operator.
  */
 const RESTARTS_MAX = 3;
 const PERIOD_MS = 600_000;

@@ -5,7 +5,8 @@
  *              a standby ── attend, hears, errand ──► the leader
  *                        ◄── attended, leads, view, lost, users, done, and metadata log requests ──
  *
- * Cluster state thus flows from the leader to the standbys, which use it to serve their own clients.
+ * `hears` is a heartbeat, and `errand` a forwarded client command, which `done` answers. `leads`, `view`, `lost` and
+ * `users` carry the cluster's state from the leader to the standbys, which use it to serve their own clients.
  */
 import type { Address } from '../address.ts';
 import type { EpochHistory } from '../journal/forced-quorum.ts';

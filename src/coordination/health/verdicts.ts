@@ -100,8 +100,9 @@ export function judgeSlaves(state: State): void {
 }
 
 /**
- * Whether to track lossy links for the status. They are not tracked while replicas are copied, which slows links down,
- * nor in symmetric mode (three or more `piazza-server`s), where one end of the link is declared sick instead.
+ * Whether to track lossy links for the status. They are not tracked while replicas are copied, which slows links down.
+ * Nor are they tracked in symmetric mode (three or more `piazza-server`s), where one end of the link is declared sick
+ * instead.
  */
 const watchesLinks = ({ view, copied, now }: State): boolean =>
   !isSymmetric(view.settings) && perSecond(copied, now) < COPYING_BYTES_A_SECOND;
@@ -150,8 +151,8 @@ function observe({ sicknesses, now, view }: State, record: SlaveRecord): Observe
 }
 
 /**
- * The cost of removing a slave: 2 for the owner, 1 for a follower, else 0. Only symmetric mode needs it: in a ring, a
- * cut link affects just the partitions that its two ends share.
+ * The cost of removing a slave, for choosing which end of a bad link to blame: 2 for the owner, 1 for a follower, else
+ * 0. Undefined outside symmetric mode, since a cut link there affects just the partitions that its two ends share.
  */
 function weightOf({ settings, configurations }: View, slave: SlaveId): number | undefined {
   if (!isSymmetric(settings)) return undefined;
@@ -220,8 +221,8 @@ function publish(state: State, record: SlaveRecord): void {
 }
 
 /**
- * Extends the gateways' request deadlines as for a busy slave, since detecting the sickness has used up the time that
- * was meant for the failover (U8).
+ * Restarts the timeouts of the requests that wait at gateways, by sending the notice that is also used for busy slaves.
+ * Detecting the sickness has used up the time that these requests had for a failover (U8).
  */
 function extendDeadlines(state: State): void {
   state.busy.at = state.now;

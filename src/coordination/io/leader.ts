@@ -185,8 +185,8 @@ export class Leader {
   }
 
   /**
-   * Which epochs the cluster has used or skipped. On the leader, this includes epochs skipped by a `force-quorum` that
-   * is not durable yet.
+   * Which epochs (configuration versions) the cluster has used, and which it has skipped because an operator forced a
+   * new quorum without the missing voters. On the leader, this includes a `force-quorum` that is not durable yet.
    */
   get #history(): EpochHistory | undefined {
     const stored = this.#storedHistory.at(this.#options.directory.voter.durable);
@@ -354,8 +354,8 @@ export class Leader {
     if (message.kind === 'usage') return this.roster.reported(link, message);
     if (message.kind === 'register') {
       const machine = this.#options.links().machineOf(link);
-      // A slave that knows an epoch lost in a `force-quorum` will be refused. Hide its replica of the metadata log, so
-      // that the replica is not overwritten (J13).
+      // A slave that knows an epoch skipped by `force-quorum` has newer metadata than the forced quorum had, and will
+      // be refused. Hide its replica of the metadata log, so that the replica is not overwritten (J13).
       const isAhead = isLostEpoch(this.#history?.lost ?? [], message.epoch);
       const registration = isAhead ? { ...message, keeper: undefined } : message;
       this.#leadership.registered(link, { registration, machine }, now());
@@ -471,7 +471,9 @@ export class Leader {
     this.#peers.standbys.rest();
   }
 
-  /** Forces a quorum (J13). Returns the reason if that is refused. */
+  /**
+   * Handles `force-quorum`: forms a new quorum without the missing voters (J13). Returns the reason if that is refused.
+   */
   rescue(): string | undefined {
     const refusal = this.#leadership.rescue(now());
     if (refusal !== undefined) return refusal;

@@ -1,8 +1,9 @@
 /**
  * Exchanges pub/sub messages and scripts between a coordination server's gateway and all other servers.
  *
- * Servers exchange messages over direct links, the mesh. In `piazza-server` this gateway has no subscribers, so it does
- * not join the mesh, and sends the messages that the dashboard publishes through `Relay` instead.
+ * Servers exchange messages over direct links, the mesh. In `piazza-server`, clients connect to the slave, so this
+ * gateway has no subscribers and does not join the mesh. Messages published from the dashboard then go through `Relay`,
+ * which has its own connection to each slave.
  */
 import type { Address } from '../../common/address.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';

@@ -1,5 +1,6 @@
 /**
- * This server's outgoing links to all other coordination servers. The messages are in `message/servers.ts`.
+ * This server's outgoing links to all other coordination servers. A link begins with a hello (`attend`) and its reply
+ * (`attended`); see `message/servers.ts`. A server is identified by its store id, the random id of its data directory.
  *
  *     dialling ─► attend ─► attended, with the other end's store id ──┬─ ours: this is our own address
  *        ▲                                                            └─ another: the link stays open, and both

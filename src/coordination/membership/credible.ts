@@ -1,5 +1,6 @@
 /**
- * Rejects messages from slaves that cannot be true. Otherwise one message could stop the coordination server for good.
+ * Rejects messages from slaves that cannot be true. Otherwise one message could stop the coordination server for good,
+ * since the server stops when a slave knows a later epoch (configuration version) than its own metadata log.
  *
  *     a partition that the cluster does not have           its link is closed
  *     a later epoch, from a store that is not known here   refused: only known stores can prove our log outdated (N4)

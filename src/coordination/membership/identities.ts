@@ -26,7 +26,8 @@ export function refusalOfIdentity(
   known: SlaveRecord,
   message: Registration,
 ): Refusal | undefined {
-  // Check for an old copy or a clone first: its directory must be marked as stale, or its start counter would catch up.
+  // Check for an old copy or a clone first, so that its directory is marked as stale. An old copy is recognised by its
+  // lower count of starts, and would otherwise be accepted after enough restarts.
   const ofStore =
     known.store === message.store
       ? (refusalOfBoot(known, message) ?? refusalOfClone(state, known, message))

@@ -1,5 +1,6 @@
 /**
- * Chooses the slaves for a partition's replicas where slaves share zones.
+ * Chooses the slaves for a partition's replicas if some slaves share an availability zone. In this example, a1 is the
+ * first slave of zone a, and the slaves are in their order on the hash ring:
  *
  *     owner in a │ walk on:  a1  a2  b1  a3  c1  b2 …      two replicas: b1, c1
  *                │                   └───────┴── the first of each zone that holds nothing yet

@@ -9,8 +9,8 @@ export function unableToLearn(state: State): ReadonlySet<SlaveId> {
 }
 
 /**
- * Whether the slave is low on space, is damaged, or cannot get its heartbeats through. In the last case it would block
- * all writes as a member, until it is declared dead.
+ * Whether the slave is low on space, is damaged, or cannot get its UDP heartbeats through. If a slave without
+ * heartbeats became a member, it would block the partition's writes until it is declared dead.
  */
 const isUnable = ({ newcomers, view }: State, { slave, report, damaged }: Session): boolean =>
   report?.isLowOnSpace === true ||

@@ -40,8 +40,8 @@ export const headChangeOf = (state: State): ReturnType<typeof headChange> =>
   });
 
 /**
- * Journals new configurations. When they are durable, they enter the view and are announced. `pasts`: the partitions'
- * updated histories, if the results come from fences.
+ * Journals the partitions' new configurations (member lists). When they are durable, they enter the cluster view and
+ * are announced. `pasts`: the partitions' updated membership histories, given if the change has fenced the old members.
  */
 export function conclude(
   state: State,

@@ -36,8 +36,8 @@ export interface KnownDeclarer extends Declarer {
   /** Whether a runtime change, such as ACL SETUSER, has overridden the config files since this server started. */
   readonly isOverridden: boolean;
   /**
-   * Whether a forced quorum has abandoned the server. Its declaration still counts until another server's config files
-   * change, so that forcing a quorum changes no user.
+   * Whether an operator has given the server up with `force-quorum`. Its declaration still counts until another
+   * server's config files change, so that `force-quorum` itself changes no ACL user.
    */
   readonly isGone?: boolean;
 }

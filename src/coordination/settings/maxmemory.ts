@@ -96,7 +96,10 @@ export function withMaxmemoryOptions(
   return changed === undefined ? record : { lines: linesOf(openUsers), ...record, version, ...changed };
 }
 
-/** Replaces an LRM policy with the matching LRU policy if the cluster's feature version does not support LRM yet. */
+/**
+ * Replaces an LRM (least recently modified) policy with the matching LRU policy, if an unfinished upgrade means that
+ * some servers may not support LRM.
+ */
 export function optionsAt(
   level: number,
   options: MaxmemoryEdit,

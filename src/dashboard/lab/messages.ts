@@ -1,5 +1,6 @@
 /**
- * The messages between the laboratory's page and the web worker that simulates the cluster.
+ * The messages between the laboratory (a web page for experiments on a simulated cluster) and the web worker that runs
+ * the simulation. The page sends a `Question`, and the worker replies with a `Told`.
  *
  *     page ── open, do, run ──► worker
  *          ◄──── Told ─────────

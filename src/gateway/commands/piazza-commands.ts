@@ -64,7 +64,8 @@ export class PiazzaCommands {
     trace: (connection, args) =>
       this.#passOn(connection, args, tracedCommandIn(args.slice(2), this.#options.clock)),
     once: (connection, args) => {
-      // Without arguments, ONCE returns the time of the clock that `until` refers to.
+      // Without arguments, `PIAZZA ONCE` returns the current time, from which clients compute the deadlines of their
+      // idempotent writes.
       if (args.length === 2) connection.reply(this.#options.clock.wall());
       else this.#passOn(connection, args, numberedCommandIn(args.slice(2)));
     },
@@ -119,7 +120,7 @@ export class PiazzaCommands {
     else this.#router.admin(connection, word, args);
   }
 
-  /** See `common/message/archive.ts`. */
+  /** Handles `PIAZZA ARCHIVE`, the requests of the continuous backup tool (`common/message/archive.ts`). */
   #archive(connection: Connection, args: readonly Buffer[]): void {
     const [, word = EMPTY, step = EMPTY, name] = args;
     const view = this.#router.view();

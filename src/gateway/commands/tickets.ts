@@ -52,7 +52,10 @@ export const onlyAnswer = (ticket: Ticket): Ticket => ({
   answerRaw: (raw) => ticket.answerRaw(raw[0] === ARRAY ? raw.subarray(ONE.length) : raw),
 });
 
-/** Wraps the ticket of a write with a client-assigned sequence number (`PIAZZA ONCE`); see `forNumbering`. */
+/**
+ * Wraps the ticket of an idempotent write (`PIAZZA ONCE`), so that the error for a lost reply has the exact text that
+ * earlier versions sent. Clients may match on that text.
+ */
 export const numbered = (ticket: Ticket): Ticket => ({
   answer: (reply) => ticket.answer(reply),
   answerRaw: (raw) => ticket.answerRaw(forNumbering(raw)),

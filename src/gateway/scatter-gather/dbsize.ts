@@ -55,7 +55,7 @@ function askOwners(state: State, whole: Forward, database: number, links: readon
     send(state, link, newForward({ request, client, write: false, deadline, bytes }, undefined, merge));
 }
 
-/** Sends one count subrequest per partition, through that partition's lane. */
+/** Sends one count subrequest per partition, through that partition's command queue (lane). */
 function countEach(state: State, whole: Forward, database: number, now: Instant): void {
   if (!hasRoom(state, whole, state.lanes.length)) return;
   const merge = newMerge(whole, { kind: 'counts', database }, state.lanes.length);
@@ -93,7 +93,8 @@ export function onCount(state: State, part: Forward, raw: Buffer, now: Instant):
   const error = failed ?? (isError(raw) ? raw : undefined);
   const isAnswer = error === undefined ? form.moves === state.moves : refusalOf(error, false) === undefined;
   if (merge.pending > 1 || isAnswer || !canCountEach(state)) return answer(state, part, raw);
-  // `state.live` stays the same: the last subrequest's count now stands for the whole command.
+  // `state.live` is not decremented: the whole command takes the place of its last subrequest among the unanswered
+  // commands.
   part.answered = true;
   part.bytes = EMPTY;
   countEach(state, whole, form.database, now);

@@ -2,8 +2,9 @@
 import type { Key } from '../../common/ids.ts';
 
 /**
- * The result of one attempt at the owner. `answer`: an element, or an error for the client. `refused`: nothing was
- * done, and a later attempt may succeed.
+ * The result of one attempt to run the command at the key's owner (primary). `answer`: an element, or an error for the
+ * client. `nothing`: no element yet. `other-type`: a key holds another type. `refused`: nothing was done, and a later
+ * attempt may succeed.
  */
 export type Finding = 'answer' | 'nothing' | 'other-type' | 'refused';
 

@@ -26,7 +26,7 @@ import { isWord } from './parse/word.ts';
 
 export interface Checked {
   readonly spec: CommandSpec;
-  /** Set if the command needs the feature `large-values`. */
+  /** Set if the command has a value that is too large for servers of earlier versions (the feature `large-values`). */
   readonly isLarge?: true;
 }
 

@@ -34,7 +34,7 @@ export interface Manner {
   readonly repeats: boolean;
 }
 
-/** Counts nothing. Used for a transaction or a script itself, and for internal commands. */
+/** Counts no hits, misses or uses. For internal commands, and for EXEC or EVAL, whose inner commands count instead. */
 export const UNNOTICED: Manner = { counted: 0, touches: 'never', creates: false, repeats: false };
 
 /** Which notifications a request must produce besides its key changes (`commands/looks.ts`). */

@@ -30,8 +30,8 @@ export interface RecordForm {
   /** Whether no two elements have the same first text. */
   readonly isUnique: boolean;
   /**
-   * Whether Redis would leave the compact encoding with `size` elements and this text. Undefined if the type has only
-   * one encoding.
+   * Whether Redis would convert the collection from its compact encoding (listpack or intset), given `size` elements of
+   * which one is `text`. Undefined if the type has only one encoding.
    */
   readonly outgrows: ((size: number, text: Buffer, limits: EncodingLimits) => boolean) | undefined;
   /** Sorts a record that was built in another order, as from a dump. Undefined if the type keeps insertion order. */

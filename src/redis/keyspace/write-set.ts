@@ -104,8 +104,8 @@ export class WriteSet implements Data, ReadView {
    */
   isFromSource: boolean;
   /**
-   * The latest expiry time of a hash field that was treated as expired. No later owner's clock may be behind it
-   * (protocol, H1).
+   * The latest expiry time of a hash field that was treated as expired. After a failover, the new owner's clock must
+   * not be behind this time, or the field would reappear (protocol, H1).
    */
   lapsedAt = NEVER;
   /** The number of hash fields that were removed because they had expired. */
@@ -115,7 +115,10 @@ export class WriteSet implements Data, ReadView {
   /** The total size of the effects. */
   writtenBytes = 0;
   readonly wantsChanges: boolean;
-  /** Code that replaces this map must also write the map's record. */
+  /**
+   * Maps clients' database numbers to stored ones (see SWAPDB). Code that replaces the map must also write it to the
+   * store.
+   */
   databaseMap: DatabaseMap;
   readonly #readView: ReadView;
   /** The last effect on each key. */
@@ -229,7 +232,7 @@ export class WriteSet implements Data, ReadView {
     return this.#messages ?? NOTHING;
   }
 
-  /** The root pages of the collections that were moved to pages. Some may have been deleted again since. */
+  /** The root pages of the B+ trees that were created for large collections. Some may have been deleted again since. */
   get planted(): readonly PageId[] {
     return this.#opened?.planted ?? NOTHING;
   }
@@ -332,7 +335,10 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.below?.(changed);
   }
 
-  /** Removes the abandoned page that `note` names (see `abandonment`). Returns the number of changed records. */
+  /**
+   * Removes a B+ tree page that no key uses any more. `note` is the hidden key that marks the page for removal (see
+   * `abandonment`). Returns the number of changed records.
+   */
   removePage(note: Key): number {
     return removePage(note, this.#under);
   }

@@ -299,7 +299,10 @@ export class Table {
     }
   }
 
-  /** Updates the layout. Must be called before any assignment, even of nil, to an unset key outside the array part. */
+  /**
+   * Updates `#layout`, the model of how real Lua would store this table. Must be called before any assignment, even of
+   * nil, to an unset key outside the array part.
+   */
   #lay({ budget }: Run, key: Value): void {
     if (this.#layout === undefined) {
       const names = this.#names;

@@ -1,5 +1,6 @@
 /**
- * Decides whether a server accepts one more connection. The fuller the server is, the fewer hosts may connect:
+ * Decides whether a server accepts one more connection. The fuller the server is, the fewer hosts may connect: first
+ * any host, then only hosts that hold at most a quarter of the `max` connections, and finally only the local host.
  *
  *      ├── everybody ─────────────────────┬─ hosts under max / 4  ─┬─ this machine ─┤
  *      0                                max · 7/8               max − 32            max

@@ -123,7 +123,7 @@ export class WireRequest implements Request {
   }
 }
 
-/** An upper bound on the number of arguments before a RESTORE payload, including all `PIAZZA` wrappers. */
+/** An upper bound on the number of arguments before a RESTORE payload, including prefixes such as `PIAZZA ONCE …`. */
 const WRAPPED_WORDS_MAX = 32;
 
 export class RequestParser {

@@ -3,9 +3,10 @@
  *
  *     PIAZZA RELAY MESH from to ─► +MESH ─► frames in both directions, none of them answered
  *
- * Slaves of the previous release mistake this greeting for a gateway's plain `PIAZZA RELAY`, and answer `+OK`. `to`
- * must be the unique name of this server process, and only other servers know a gateway's name. So a client cannot use
- * the greeting to bypass the gateway's password.
+ * Slaves of the previous release have no mesh: they take this greeting for a plain `PIAZZA RELAY`, and answer `+OK`.
+ *
+ * `to` must be the unique name of this server process. Only other servers know a gateway's name, so a client cannot
+ * pose as a server by sending the greeting, and thereby bypass the gateway's password.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';

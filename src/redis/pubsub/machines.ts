@@ -1,6 +1,7 @@
 /**
- * Requests ("questions") and notifications between servers that act as one Redis, for commands such as CLIENT LIST.
- * They are sent over the pub/sub mesh (protocol, M6).
+ * Requests ("questions") and notifications between servers ("machines") that act as one Redis, for commands such as
+ * CLIENT LIST. They are sent as *items* (a kind, a name and a value) over the mesh, the direct pub/sub links between
+ * all servers (protocol, M6). In a *full sync*, a server sends all its shared state to a peer.
  *
  *     ask ─► every machine that may have clients ─┬─ it answers
  *                                                 ├─ it is dead, or of an earlier version ─► it is skipped
@@ -27,7 +28,9 @@ import type { Mesh } from './mesh.ts';
 /** Long values are split into parts of this size, because a mesh link has the same argument limit as a client. */
 const PART_BYTES = 1 << 20;
 
-/** The backlog above which optional items are not sent to a machine, so that the mesh does not drop it. */
+/**
+ * The unsent bytes above which a machine gets no optional items, since the mesh drops a peer that is too far behind.
+ */
 const CONGESTED_BYTES = 32 << 20;
 
 /** An answer below this size is sent even to a congested machine. */

@@ -153,8 +153,8 @@ export class LongScripts {
 
   /**
    * Starts the pause after the current command was rolled back. Other clients get BUSY only if the threshold was set
-   * below its default: Redis runs scripts much faster, so a script that reaches the default here causes no errors
-   * there.
+   * below its default. Redis runs scripts much faster, so a script that reaches the default threshold in Piazza would
+   * not have caused BUSY errors in Redis.
    */
   pause({ script, runMs }: Interruption, isAtOwner: boolean): void {
     const command = this.#command ?? [];

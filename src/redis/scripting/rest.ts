@@ -6,8 +6,8 @@
  */
 
 /**
- * Commands faster than this are not counted. Even a connection's full backlog of them takes less than the failure
- * timeout.
+ * Commands faster than this do not count towards a slice. Even a connection's full backlog of such commands ends before
+ * the cluster would declare this server dead.
  */
 const QUICK_MS = 0.2;
 

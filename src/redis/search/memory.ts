@@ -47,8 +47,8 @@ export class MemoryAccount {
   }
 
   /**
-   * A paused query may still add rows to an index whose account is closed. That memory is bounded, but no longer
-   * charged to the shared pool.
+   * Drops a reference. The last call returns all bytes to the pool. A paused query may still add rows to the account's
+   * index afterwards; that memory is bounded, but no longer charged to the shared pool.
    */
   close(): void {
     this.#holders -= 1;

@@ -39,7 +39,9 @@ export function ownerTopologyOf(view: View, sentinels: readonly Address[]): Topo
   return { master: instanceOf(owner, owner.port), replicas, sentinels, epoch };
 }
 
-/** The live slaves, longest-serving first. For clusters in which every slave is a gateway. */
+/**
+ * The live slaves, longest-serving first. For clusters in which every slave is also a gateway (a proxy for all keys).
+ */
 export const gatewaysOf = ({ slaves }: View): readonly SlaveRecord[] =>
   [...slaves.values()]
     .filter(({ stage }) => stage !== 'dead')

@@ -26,8 +26,8 @@ const EQUIVALENTS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Replaces a hidden command in statistics and the slow log. Its name would count as the real command, and its arguments
- * may hold a password.
+ * Shown in statistics and the slow log when a client uses the original name of a renamed or disabled command. That name
+ * would be counted as a real call, and the arguments may hold a password.
  */
 const UNKNOWN = [Buffer.from('(unknown)')];
 

@@ -1,6 +1,6 @@
 /**
- * SHUTDOWN, which stops `piazza-server` as SIGTERM does. But it waits for the last dump however long that takes, and
- * without FORCE the server keeps running if the dump fails. NOW makes no difference.
+ * SHUTDOWN, which stops `piazza-server` gracefully. Unlike SIGTERM, it waits for the final RDB dump however long that
+ * takes, and without FORCE the server keeps running if the dump fails. NOW makes no difference.
  *
  * Invariant: shutdown starts only after the client's earlier commands are answered. Its later commands never run.
  */

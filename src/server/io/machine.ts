@@ -60,8 +60,8 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
   const [bind, ...otherHosts] = hosts;
   const config = { ...setup.config, bind };
   const home = homeOf(config);
-  // Check the port before looking for dumps. A Redis that still holds the port may be writing its final dump, which
-  // would be missed, or look older than our store.
+  // Check the port before looking for Redis data files to load. The Redis that this server replaces may still hold the
+  // port, and be writing its final dump, which would be missed, or look older than our store.
   await refuseTakenPort(hostOf(config, entry), config.port);
   const found = await findRedisFiles(setup, home);
   const machine = settle(config, entry);

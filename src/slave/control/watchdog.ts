@@ -1,5 +1,6 @@
 /**
- * Watchdog: decides whether a late main loop is busy or hung (B1). It runs in the heartbeat worker.
+ * Watchdog: decides whether a late main loop is busy or hung (B1). It runs in the heartbeat worker. Long work notes its
+ * progress in shared memory, and heartbeats carry a loop counter, by which the cluster sees that the loop is alive.
  *
  *     its timer runs in time          healthy
  *     late, with progress             busy: the loop counter advances, and other servers wait (B2)
@@ -34,14 +35,15 @@ export interface Verdict {
   readonly suspect: number;
 }
 
-/** A timer that is later than this was held up by more than a slice of commands. */
+/** A timer that is later than this was held up by something longer than a normal time slice of commands. */
 const LATE_MS = 100;
 
 const CREDIT_MS_MAX = 3_000;
 
 /**
- * The processor time without progress after which a command counts as spinning, not as waiting for a processor. It must
- * be reported before the slave is declared dead, so within one heartbeat, even with an eighth of a processor.
+ * The processor time without progress after which a command counts as stuck in a loop, not as waiting for a processor.
+ * It is short so that the next heartbeat names the command before the slave is declared dead, even if the process gets
+ * only an eighth of a processor.
  */
 const SPIN_MS = 25;
 

@@ -1,5 +1,6 @@
 /**
- * Walks over the committed keys of a table in batches, to find candidates for eviction. Hidden keys are skipped.
+ * Walks over the committed keys of a table in batches (samples), to find candidates for eviction. Internal keys, which
+ * clients cannot see, are skipped.
  *
  * The table may change between two samples. A key may then be returned twice, be missed until the next walk, or no
  * longer exist.

@@ -2,8 +2,9 @@
  * A slave's share of `maxmemory`, and how much of it is used. A `Share` exists only while `maxmemory` is set.
  *
  * The share is proportional to the number of partitions that the slave owns, and they all draw on it together. With a
- * limit per partition, one large `{tag}` would cause evictions in a nearly empty cluster. A briefly closed partition
- * still counts, or the share would shrink and keys of the other partitions would be evicted.
+ * limit per partition, many keys with the same hash tag would cause evictions in a nearly empty cluster. A partition
+ * that is briefly unavailable still counts, or the share would shrink and keys of the other partitions would be
+ * evicted.
  *
  * Invariant: `usedBytes` is the sum of the tallies (the running size totals of the partitions).
  */
@@ -47,7 +48,10 @@ export class Share {
     return Math.max(0, this.usedBytes - this.bytes);
   }
 
-  /** Whether there are keys to evict or pages to remove, including uncommitted ones. */
+  /**
+   * Whether memory can be freed: by evicting keys, or by removing what is left of deleted collections and flushed
+   * databases. Uncommitted changes count, too.
+   */
   get canFree(): boolean {
     for (const tally of this.tallies.values())
       if (tally.abandoned.size > 0 || this.victims.countIn(tally) > 0 || mayHaveDiscarded(tally.replica))
@@ -108,8 +112,8 @@ export class Share {
     try {
       tally.note(key, stored);
     } catch (error) {
-      // Let the write finish: it is already partly in its log entry, and does not need this record. A damaged slave
-      // needs no tally.
+      // The key's old record is corrupt. Let the write finish: it is already partly in its log entry, and only the
+      // tally needed that record. A damaged slave refuses further writes, so its tally no longer matters.
       noteBroken(this.#host, table, error);
     }
     this.usedBytes += tally.bytes - before;

@@ -11,7 +11,7 @@ export interface Health {
   loggedAt: Instant;
   probedAt: Instant;
   reportedAt: Instant;
-  /** Whether the view names a sick slave that is alive. */
+  /** Whether the cluster's metadata marks any live slave as sick (with a bad disk, network or clock). */
   isAnySick: boolean;
   /** When the first and the last symptom of the latest failover were seen (`deadlines.ts`). */
   troubleSince: Instant;

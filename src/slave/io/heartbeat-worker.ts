@@ -53,7 +53,10 @@ export type ToWorker =
   | { readonly kind: 'pace'; readonly pace: Pace }
   | { readonly kind: 'unheard'; readonly unheard: readonly SlaveId[] };
 
-/** `unknown`: the server does not know this slave. Any other answer is only noted in the shared memory. */
+/**
+ * `unknown`: the coordination server has answered that it does not know this slave. For other heartbeat answers, the
+ * worker only writes their arrival time to the shared memory.
+ */
 export type FromWorker = 'started' | 'unknown';
 
 /** The socket and resolved address for reaching a coordination server. */

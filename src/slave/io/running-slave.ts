@@ -55,6 +55,9 @@ export interface RunningSlave extends Running {
   readonly hasSteppedDown: boolean;
   /** Stops accepting client commands. Resolves when the accepted commands are answered. */
   dismissClients(): Promise<void>;
-  /** Like `stop`, but without a drain. The cluster is notified only if this slave has stepped down. */
+  /**
+   * Stops the slave. Unlike `stop`, it never drains the slave (moves its partitions away) first. The cluster is
+   * notified only if this slave has stepped down.
+   */
   close(): Promise<void>;
 }

@@ -4,6 +4,10 @@
  *
  *     0 … 255 │ pages │ abandoned │ field notes of 0 … 255 │ marks │ swaps │ 256 … 16,383 │ their field notes │ indexes
  *
+ * The hidden databases hold: the B+ tree pages of large values (pages), markers for pages to be removed (abandoned),
+ * markers for hashes with expiring fields (field notes), the progress of a live migration (marks), the mapping made by
+ * SWAPDB (swaps), and the definitions of search indexes (indexes).
+ *
  * Invariant: each number below `ALL_DATABASES` is the code of exactly one database.
  */
 import {

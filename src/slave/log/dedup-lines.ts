@@ -1,6 +1,7 @@
 /**
  * The binary encoding of dedup entries, which record a gateway's completed writes so that retries are idempotent
- * (`dedup-table.ts`). It is used in log entries, checkpoint records and snapshots.
+ * (`dedup-table.ts`). It is used in log entries, checkpoint records and snapshots. The `writer` is the gateway, `start`
+ * counts its restarts, and `done` and `number` are sequence numbers of its writes.
  *
  *     entry     8 bytes: the writer │ u48 start │ u48 done │ u16 answers │ answer …
  *     answer    u48 number │ u16 length │ RESP2      length 65,535: the answer was too long to keep

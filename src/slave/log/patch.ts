@@ -27,8 +27,8 @@ const BLOCK_BYTES = 16;
 const SHARE_MAX = 1 / 4;
 
 /**
- * The smallest page worth patching. Pages of this size are mostly pieces of long strings. Collection pages patch
- * poorly, since edits shift their bytes.
+ * The smallest B+ tree page worth patching. Pages of at least this size mostly hold pieces of long strings, which are
+ * edited in place. The pages of collections patch poorly, since edits shift their bytes.
  */
 const PAGE_BYTES_MIN = 2_048;
 

@@ -3,9 +3,9 @@
  * new replica's own count and digest are consistent. So after the last snapshot part the owner scrubs (rereads and
  * verifies) its table, and only then makes the new replica a member.
  *
- * A hidden record shows as a mismatch in the table's count, even if its key is written again. The scrub runs without
- * pauses, since the partition lacks a replica meanwhile. The first slice is read at once, so a small table adds no
- * delay.
+ * A hidden record shows as a mismatch in the table's count, even if its key is written again. The scrub reads the table
+ * in slices, but without pauses, since the partition lacks a replica meanwhile. The first slice is read at once, so a
+ * small table adds no delay.
  */
 import { advanceScrub } from '../replication/table-damage.ts';
 import { growOf, type Host, type Replica } from '../replication/replica.ts';

@@ -45,7 +45,7 @@ type Of<K extends Kind> = Extract<PeerMessage, { readonly kind: K }>;
 interface Codec<Message extends PeerMessage> {
   /** The first byte of a frame. Type 1 is reserved for the handshake (hello). */
   readonly type: number;
-  /** Whether log entries follow the head. */
+  /** Whether the frame has a tail: log entries that follow its head (the message's own fields). */
   readonly hasTail: boolean;
   encode(message: Message): readonly Buffer[];
   /** Decodes a frame's head and tail. The caller discards the result unless exactly the whole head was consumed. */

@@ -1,6 +1,7 @@
 /**
- * Layouts: how each item of a peer message is laid out in the head of its frame, for writing and reading. Numbers are
- * big-endian; texts and stores are as in `common/wire/fields.ts`. `codec.ts` has the type of each frame.
+ * The binary layout of each item in a message between slaves. Items are in the frame's *head*, the part before any log
+ * entries. `messages.ts` explains each message and field below, and `codec.ts` has the type byte of each frame. Numbers
+ * are big-endian; texts and store ids are encoded by `common/wire/fields.ts`.
  *
  *     ack        u16 partition │ u48 epoch │ u48 seq │ f64 echo │ u8 is gap
  *     ping       u16 partition │ u48 epoch │ f64 stamp
@@ -23,7 +24,8 @@
  * has a second f64: the send time of the renewal that it builds on, or -1.
  *
  * The other frames are about one partition, and begin with u16 partition │ u48 epoch. Frames marked * end with log
- * entries.
+ * entries. `level` brings a follower's log up to date. The `copy-` frames build a new replica (learner), by a partial
+ * (`onward`) or full (`anew`) sync, and `grow` is the epoch that identifies this attempt.
  *
  *     level *        u48 round │ f64 sent at │ u8 is last │ if so: u48 end's epoch │ u48 end's seq
  *     fetch          u48 after

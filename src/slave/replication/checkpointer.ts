@@ -56,7 +56,10 @@ function advanceCheckpoints(host: Host): void {
   }
 }
 
-/** Abandons a checkpoint, leaving the store unchanged. The scrub restarts, since it has already counted the changes. */
+/**
+ * Abandons a checkpoint, leaving the store unchanged. The scrub (background integrity scan) must restart, since its
+ * totals already include the checkpoint's changes.
+ */
 function abandon(table: Table, { isFirst }: Pick<Checkpoint, 'isFirst'>, damage: Damage): void {
   table.checkpointing = undefined;
   table.scrub = undefined;
@@ -64,7 +67,10 @@ function abandon(table: Table, { isFirst }: Pick<Checkpoint, 'isFirst'>, damage:
   damage.isSurveyed = false;
 }
 
-/** Abandons checkpoints once the store reports that it drops commits (I13). Until then, they may still be written. */
+/**
+ * Abandons submitted checkpoints once the damaged store reports that it discards all commits (I13). Until then, they
+ * may still be written.
+ */
 export function abandonDropped(replicas: readonly Replica[], { damage, tables }: Host): void {
   if (damage === undefined || !tables.isDroppingCommits) return;
   for (const { table } of replicas)
@@ -84,8 +90,8 @@ function commit({ replica, checkpoint, then }: BegunCheckpoint, host: Host): voi
 }
 
 /**
- * How many request timeouts cached answers are kept for. A gateway retries only while its client waits, which is longer
- * if a slave is busy (B2).
+ * How many request timeouts the replies to writes stay cached for retries. A gateway retries only while its client
+ * waits, which is longer if a slave is busy (B2).
  */
 const ANSWERS_KEPT_TIMEOUTS = 10;
 
@@ -132,8 +138,8 @@ export function checkpointSome(replicas: readonly Replica[], host: Host): void {
 const COMPARED_PARTITIONS = 32;
 
 /**
- * Call after applying each entry, with the table's previous stamp in `before`. Starts a checkpoint after the first
- * entry of each period, if allowed. Stamps are part of the entries, so all members choose the same entry (K7).
+ * Makes all replicas checkpoint at the same log entry, so that their digests can be compared (K7): the first entry of
+ * each period, by the entries' timestamps. Call after applying each entry, with the previous timestamp in `before`.
  */
 export function checkpointForComparison(replica: Replica, before: Stamp, host: Host): void {
   const { table, partition } = replica;

@@ -18,7 +18,7 @@ import { type Position, samePosition } from '../log/position.ts';
 interface Drafted {
   readonly at: Position;
   readonly changes: KeyChange[];
-  /** Whether `changes` covers the entry's effects. The entry may have been proposed while nobody listened. */
+  /** Whether `changes` covers all effects of the log entry. False if there were no listeners when it was proposed. */
   isWhole: boolean;
 }
 

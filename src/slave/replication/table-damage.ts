@@ -28,7 +28,10 @@ export function noteDamage(host: Host, table: Table | undefined, why: string): v
   host.damage.isTold = false;
 }
 
-/** Marks all tables of a salvaged store as damaged: neither a record nor its absence can be trusted (K8). */
+/**
+ * Marks all tables as damaged in a store opened with `--salvage`. Such a store may lack acknowledged writes, so neither
+ * a record nor its absence can be trusted (K8).
+ */
 export function noteSalvaged(host: Host, tables: readonly Table[], why: string): void {
   for (const table of [undefined, ...tables]) noteDamage(host, table, why);
   if (host.damage !== undefined) host.damage.isSalvaged = true;

@@ -1,5 +1,6 @@
 /**
- * Decides whether this slave may answer a request, and what confirmation it needs first.
+ * Decides whether this slave may answer a request, and what confirmation it needs first. An owner (primary) is *fenced*
+ * while the coordination server changes the partition's members.
  *
  *     it owns the partition, leases hold      it answers at once
  *     it owns it, leases have run out         it answers once all other members have answered a ping that was sent
@@ -42,7 +43,8 @@ export function refusalOf(
 ): Failure | undefined {
   const replica = state.replicas[partition];
   if (replica !== undefined && isOwnerNow(replica, now, since)) return undefined;
-  // Not MOVED: being sent back and forth would use up a client's redirections (F2).
+  // An owner that cannot serve yet answers TRYAGAIN, not MOVED: being sent back and forth between slaves would exhaust
+  // a client's limit on redirections (F2).
   return replica?.role.kind === 'owner' ? TRYAGAIN : redirect(state, partition, slot);
 }
 

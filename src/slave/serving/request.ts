@@ -46,7 +46,10 @@ export interface ClientCommand extends KeyLocation {
   readonly grows: boolean;
   /** Set for a write that its client has numbered, in order to retry it safely. */
   readonly own?: Own | undefined;
-  /** Set if a gateway confirms the answers to its writes up to `upTo`. The command then does nothing else. */
+  /**
+   * Set if this is not a client's command, but a gateway's acknowledgement that it has received the replies to its
+   * writes up to the sequence number `upTo`.
+   */
   readonly heard?: { readonly by: Sender; readonly upTo: number } | undefined;
   /** Set for a blocking command: the waiter to queue if the command finds nothing. */
   readonly waiter?: Waiter | undefined;

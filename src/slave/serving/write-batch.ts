@@ -43,10 +43,10 @@ export interface PendingEntry {
   readonly readView: PartitionReadView;
   /** The last effect on each key. An entry is applied atomically, so earlier effects could never be seen. */
   effects: KeyMap<Effect> | undefined;
-  /** The values that some keys had before this entry, from which patches are computed. */
+  /** The values that some keys had before this entry, so that diffs (patches) can be logged instead of whole values. */
   bases: KeyMap<Buffer> | undefined;
   bytes: number;
-  /** Whether the entry must be logged: it has effects, or the answer to a client's numbered write. */
+  /** Whether the entry must be logged: it has effects, or a reply that is kept for a client's retry (`PIAZZA ONCE`). */
   isNeeded: boolean;
   /** The number of entries that this batch has already completed for the partition. */
   drafted: number;
@@ -56,7 +56,9 @@ export class WriteBatch {
   readonly kept: KeptAnswers;
   /** Undefined if there is no `maxmemory`. */
   eviction: { makeRoom(replica: Replica): 'room' | 'later' | 'full' } | undefined = undefined;
-  /** The total size of this batch's replies to gateways' blocked readers. */
+  /**
+   * The total size of the replies that this batch sends, through gateways, to clients blocked in a read such as XREAD.
+   */
   deliveredReadBytes = 0;
   readonly #state: State;
   readonly #pendingEntries = new Map<Replica, PendingEntry>();
@@ -158,7 +160,7 @@ export class WriteBatch {
     return seq === log.end.seq ? log.end : { epoch: configuration.epoch, seq };
   }
 
-  /** A flush begins an entry of its own. */
+  /** Adds a FLUSHALL or FLUSHDB, which must begin a new log entry. */
   #flush(pendingEntry: PendingEntry, effects: readonly Effect[]): true {
     const { replica } = pendingEntry;
     const { partition, configuration, role } = replica;
@@ -256,7 +258,7 @@ export class WriteBatch {
     pendingEntry.drafted += 1;
   }
 
-  /** Proposes all entries: one record of the log, and one frame for each peer. */
+  /** Starts replicating all entries. They share one write-ahead log record, and one network frame for each peer. */
   propose(): void {
     for (const pendingEntry of this.#pendingEntries.values()) this.#writeSet(pendingEntry);
     if (this.#proposals.length === 0) return;
@@ -406,7 +408,7 @@ function removalsOf(met: readonly Key[], effects: readonly Effect[]): readonly E
   return [...removals.values()];
 }
 
-/** The owner's dedup table, against which writes are checked. */
+/** The owner's table of completed writes, by which it recognises retries. */
 export function dedupTableOf({ role }: Replica): DedupTable {
   invariant(role.kind === 'owner', 'writes are evaluated by the owner');
   return role.dedupTable;

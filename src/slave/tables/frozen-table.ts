@@ -15,7 +15,7 @@ export interface FrozenTable {
 
 export function freezeTable(store: TableStore, table: Table): FrozenTable {
   const { active, frozen } = table.memtables;
-  // Ignore the store while it still holds an earlier table's records.
+  // Ignore the store while it still holds records from before the table was emptied (by FLUSHALL, for example).
   const snapshot = table.hasLeftovers ? undefined : store.snapshot();
   const pin = active.pin();
   return {

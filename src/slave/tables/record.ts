@@ -1,7 +1,7 @@
 /**
  * A record in a table: `u32 checksum │ f64 expires at (0: never) │ value`. The time's sign bit, even on 0, marks a
- * collection (`redis/keyspace/record.ts`). For a long key, `u16 length │ rest of its name` precedes the value
- * (`log/store-layout.ts`).
+ * collection (`redis/keyspace/record.ts`). The store's key holds only the start of a long key name; in that case `u16
+ * length │ rest of the name` precedes the value (`log/store-layout.ts`).
  *
  * The checksum covers the key, too, so that a record under a wrong key is noticed. The pages of the store have no
  * checksums of their own (I5).

@@ -8,7 +8,7 @@ import { memoryOf, Merge, type Plan } from './merge.ts';
 import { isIntactRecord } from './record.ts';
 import type { JobProgram } from '../../storage/table-store.ts';
 
-// Every job is either a merge or a clearing.
+// Every job either merges a checkpoint into a table (`Plan`), or deletes an old table's records (`ClearingPlan`).
 const isClearing = (plan: unknown): plan is ClearingPlan => 'clears' in (plan as Plan | ClearingPlan);
 
 export const TABLE_JOBS: JobProgram = {

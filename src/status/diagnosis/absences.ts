@@ -93,9 +93,10 @@ const diskAdvice = (last: ClusterEvent | undefined): string =>
   last?.cause === 'disk' ? 'read its log, and mend the disk. Then ' : '';
 
 /**
- * After a `force-quorum`, advises moving a down machine's directory aside before starting it, because the abandoned
- * servers could otherwise elect a leader from their old metadata log. The advice is conditional, since events do not
- * show which servers were abandoned: each new leader declares all dead slaves dead again.
+ * Advice for a machine that is down after `force-quorum`, which forms a new quorum without the missing servers. Its
+ * directory should be moved aside before it starts, because the abandoned servers could otherwise elect a leader from
+ * their old metadata log. The advice begins with "if", since events do not show which servers were abandoned: each new
+ * leader declares all dead slaves dead again.
  *
  * The advice is omitted if the directory may hold a partition's last replica. That includes a `piazza-server` with no
  * matching slave, whose slave may be listed under another address.

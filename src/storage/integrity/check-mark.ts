@@ -1,7 +1,8 @@
 /**
- * A marker file that makes the next start check all tables before opening them (I16). It exists while LMDB writes to
- * unchecked tables, and after damage was found. So a bad page cannot cause a crash loop in LMDB, and a restart does not
- * make a damaged slave look healthy.
+ * A marker file that makes the next start check all tables before opening them (I16). Without the marker, a large store
+ * is checked in the background while it is in use. The marker exists while LMDB writes to tables that are not checked
+ * yet, and after damage was found. So a bad page cannot crash LMDB at every start, and a restart does not make a
+ * damaged slave look healthy.
  */
 import { codeOf } from '../../common/util/thrown.ts';
 import type { Files } from '../platform.ts';

@@ -17,7 +17,7 @@ type Limits = Partial<Pick<StorageLimits, 'segmentBytes' | 'indexBytesMax' | 'ch
 
 export interface DiskStoreOptions extends EngineOptions, Limits {
   readonly dir: string;
-  /** The largest size of the tree, which also limits `freeBytes`. By default, only the disk limits it. */
+  /** The maximum size of LMDB's file, which also limits `freeBytes`. By default, only the disk limits it. */
   readonly mapSizeMax?: number | undefined;
   /**
    * The worker script for the checkpoint thread and the background check (`job-worker.ts`). If omitted, neither thread

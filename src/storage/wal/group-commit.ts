@@ -150,7 +150,8 @@ export class GroupCommit {
     const isMuch = this.#log.unflushedBytes > this.#options.limits.unflushedBytesMax;
     if (isMuch) this.#flush();
     if (isMuch || !this.#options.isBehind()) return isMuch;
-    // Poll as well: `isBehind` can turn false without a call to `resume`, if the backlog is dropped instead of written.
+    // Poll as well: `isBehind` can turn false without a call to `resume`, if the data that awaits a checkpoint is
+    // discarded instead of written.
     this.#cancelStallTimer?.();
     this.#cancelStallTimer = this.#options.loop.after(STALL_LOOK_MS, () => this.#schedule(), 'background');
     return true;

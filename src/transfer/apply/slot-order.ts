@@ -16,9 +16,10 @@ import type { Part } from '../../redis/commands/part.ts';
 import { type Packed, Packer } from '../../redis/session/transactions/packed-commands.ts';
 
 /**
- * The size of a sweep. With many partitions a checkpoint holds about as many keys as a long sweep, so a long sweep
- * would gain nothing. Applied offsets count commands in sweep order, so changing these sizes changes the spool's
- * format.
+ * The bytes added during one sweep. Sorting helps only if a sweep has more keys than a replica writes in one
+ * checkpoint. With many partitions even a long sweep does not, so a short sweep is used.
+ *
+ * A migration saves its progress as a count of commands in sweep order, so these sizes are part of its on-disk format.
  */
 export const sweepBytesFor = (partitions: number, sources: number): number =>
   (partitions < 16 ? 64 << 20 : 1 << 20) / sources;

@@ -1,6 +1,6 @@
 /**
- * The quick comparison during a cut-over: key counts, and a sample of the keys. Its duration does not depend on the
- * size of the data.
+ * The quick comparison of source and target at the end of a live migration (the cut-over): key counts, and a sample of
+ * the keys. Its duration does not depend on the size of the data.
  */
 import { randomInt } from 'node:crypto';
 

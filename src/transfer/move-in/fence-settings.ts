@@ -32,8 +32,8 @@ export interface FenceDeps {
 }
 
 /**
- * Restores all settings recorded in the spool, reusing the `open` connections. A setting that cannot be restored stays
- * recorded, and is reported.
+ * Restores the sources' original settings, which are recorded in the migration's directory (the spool). Reuses the
+ * `open` connections. A setting that cannot be restored stays recorded, and is reported.
  */
 export async function liftFences(deps: FenceDeps, open: readonly Server[] = []): Promise<void> {
   const { spool, say } = deps;

@@ -124,8 +124,8 @@ export class Replica implements Mover {
   }
 
   /**
-   * A warning for each command that Piazza refused in this run, so that its keys were copied instead. Applications may
-   * still send these commands after the cut-over.
+   * A warning for each replicated command that Piazza refused in this run. The affected keys were copied from the
+   * source instead, but applications that send these commands after the cut-over would get errors.
    */
   get refusals(): readonly string[] {
     return [...this.#refusals.values()];

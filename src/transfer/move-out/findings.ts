@@ -1,4 +1,7 @@
-/** Derives obstacles and warnings from facts about the target, before `move-out` begins. */
+/**
+ * The preflight check of `move-out` (a live migration out of Piazza): derives obstacles and warnings from facts about
+ * the target.
+ */
 import { counted, durationText } from '../../common/text/amounts.ts';
 import type { CheckFinding } from '../check/finding.ts';
 import { type Calls, callsText } from '../check/used-commands.ts';

@@ -1,6 +1,6 @@
 /**
- * Runs a move, in or out: shows its progress, answers `compare`, and carries out `--cut-over` and `--give-up`
- * (*orders*, see `orders.ts`).
+ * Runs a move (a live migration into or out of Piazza), and shows its progress. Lets `piazza-client compare` wait for
+ * the move to catch up, and carries out the operator's `--cut-over` and `--give-up` (*orders*, see `orders.ts`).
  */
 import type { Context } from '../context.ts';
 import { PiazzaError } from '../../client/errors.ts';
@@ -37,7 +37,7 @@ export async function supervise(plan: Plan, deps: SupervisorDeps, signal: AbortS
       async (stop) => void (end.outcome = await serveOrders(plan, deps, stop)),
     ]);
   } catch (error) {
-    // After the commit, the target refuses the mover's writes. That error is expected, and ignored.
+    // Once the cut-over is committed, the target refuses further migrated writes. That error is expected, and ignored.
     const mayBeCommitted = end.outcome === 'cut-over' || end.outcome instanceof UnknownCommitError;
     if (!mayBeCommitted || !(error instanceof PiazzaError)) throw error;
   }

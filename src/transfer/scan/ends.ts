@@ -1,4 +1,7 @@
-/** The interfaces of the source and target of a move by scan. They hide whether each side is a Redis or a Piazza. */
+/**
+ * The interfaces of the source and target of a live migration ("move") that copies keys with SCAN, and copies them
+ * again when the source reports a change. The interfaces hide whether each side is a Redis or a Piazza.
+ */
 import type { Key } from '../../common/ids.ts';
 import type { Keyspace } from '../remote/keyspace.ts';
 import type { Listener } from '../remote/tracking.ts';

@@ -1,7 +1,7 @@
 /**
- * Remembers a checksum for each copied stream. Redis' client tracking does not report XGROUP, XREADGROUP or XACK, so
- * all streams are read again whenever the target must be exactly up to date. Only streams whose checksum has changed
- * are rewritten.
+ * Remembers a checksum for each stream that a live migration has copied. The migration learns of changes through CLIENT
+ * TRACKING, which does not report XGROUP, XREADGROUP or XACK. So all streams are read again whenever the target must be
+ * exactly up to date. Only streams whose checksum has changed are rewritten.
  */
 import type { Key } from '../../common/ids.ts';
 import { KeyMap } from '../../common/util/key-map.ts';

@@ -18,7 +18,9 @@ export class RedisWriter implements Writer {
    */
   readonly #evicted: number | undefined;
 
-  /** Kills the connections of this move's earlier writers, whose last commands may still be in flight. */
+  /**
+   * First kills the connections of earlier runs of this migration (`id`), whose last commands may still be in flight.
+   */
   static async open(store: Store, id: string): Promise<RedisWriter> {
     const name = `piazza-move-${id}`;
     await Promise.all(store.main.servers.map((server) => closeNamed(server, name)));
@@ -78,7 +80,10 @@ function explained(error: string, { words: [name, , , payload] }: KeyCommand): s
 
 const evictedAt = (store: Store): Promise<number | undefined> => store.sumOf('stats', 'evicted_keys');
 
-/** Kills the connections with this client name. If CLIENT is forbidden, only `compare` can detect their late writes. */
+/**
+ * Kills the connections with this client name. If the target forbids CLIENT, their delayed writes may still take
+ * effect, which only `piazza-client compare` would detect.
+ */
 async function closeNamed(server: Server, name: string): Promise<void> {
   const list = await server.ask(['CLIENT', 'LIST', 'TYPE', 'NORMAL']);
   const lines = list instanceof Buffer ? list.toString().split('\n') : [];

@@ -1,6 +1,7 @@
 /**
- * The directory of a move, in or out: its JSON record, and the lock socket on which its process receives `--cut-over`
- * and `--give-up`.
+ * The working directory of a move (a live migration into or out of Piazza). It holds the move's state as a JSON file
+ * (the record), and a socket that serves as a lock, and on which the running move receives `--cut-over` and
+ * `--give-up`.
  */
 import { chmod, mkdir, readdir, rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';

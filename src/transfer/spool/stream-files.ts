@@ -1,5 +1,6 @@
 /**
- * The stream of one source on disk: files of frames, each named by the replication offset after which it begins.
+ * Buffers the replication stream of one source Redis on disk during a live migration. Each file is a series of frames,
+ * and is named by the replication offset after which it begins.
  *
  * Invariants
  *   1. Readers get only durable bytes. So after a power loss the cluster is never ahead of these files, and what a

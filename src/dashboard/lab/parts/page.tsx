@@ -1,4 +1,4 @@
-/** The page of the laboratory. */
+/** The laboratory: a page on which users inject faults into a simulated cluster, and watch it recover. */
 import { useMemo, useState } from 'preact/hooks';
 
 import type { ClusterEvent } from '../../../common/message/admin.ts';

@@ -1,4 +1,4 @@
-/** The laboratory's playback controls: play, step, and a time slider. */
+/** The playback controls of the laboratory (the simulated cluster): play, step, and a time slider. */
 import type { Lab } from '../io/lab.ts';
 
 const SPEEDS = [

@@ -1,6 +1,6 @@
 /**
- * The entry point of the bundle with the Search and Slow log pages. Like the JSON tree's bundle, it has its own Preact,
- * and needs no cleanup.
+ * The entry point of the separately loaded bundle with the Search and Slow log pages. The bundle has its own copy of
+ * Preact, and its pages need no unmounting.
  */
 import { render } from 'preact';
 

@@ -142,7 +142,7 @@ export function isHeavier(elements: Visited, span: Span, bytesMax: number): bool
 }
 
 export interface Scan {
-  /** The cursor: the checksum at which to start. */
+  /** The cursor. Elements are scanned in the order of their names' checksums, starting at this checksum. */
   readonly from: number;
   /** The number of elements wanted. More may be returned, because elements with the same checksum stay together. */
   readonly count: number;
@@ -158,7 +158,10 @@ export function partOn<Item>(tree: Tree, { from, count }: Scan, itemAt: ItemAt<I
   return { next: end < tree.size ? checksumAt(end) : 0, items: new ItemsOn(tree, itemAt).slice(start, end) };
 }
 
-/** Like `partOn`, for a record. The cursors are the same, because a record may move to pages during a scan. */
+/**
+ * Like `partOn`, for a small collection in a single record. Both use the same cursors, because the collection may grow
+ * into a tree during a scan.
+ */
 export function partIn<Item>(record: Packed, { from, count }: Scan, itemAt: ItemAt<Item>): Part<Item> {
   const sums = checksumsOf(record);
   const left = sums.filter((sum) => sum >= from).sort();

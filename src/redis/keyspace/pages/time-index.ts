@@ -44,7 +44,7 @@ function bytesOf(time: number): Buffer {
   return bytes;
 }
 
-/** The index rows for a record's expiring fields, in sorted order. */
+/** The sorted index rows for the expiring fields of a hash that is stored as a single record. */
 export function* timeRowsOf(record: Packed): Iterable<Element> {
   const later: Buffer[] = [];
   for (const [key = EMPTY, bytes = EMPTY] of byName(record, (at) => bytesOf(timeInRecord(record, at)))) {

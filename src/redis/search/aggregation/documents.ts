@@ -20,8 +20,8 @@ export class Documents {
   readonly #budget: Budget;
   readonly #append: (operation: Operation) => void;
   /**
-   * The slots filled from the index's copy of a SORTABLE field, which may be lower-cased. These are the only slots that
-   * LOAD overwrites.
+   * The slots (indexes into a result's values) that were filled from the index's copy of a SORTABLE field. That copy
+   * may be lower-cased, so LOAD overwrites these slots, and no others.
    */
   readonly #sortValues = new Set<number>();
   #hasLoadedAll = false;

@@ -72,7 +72,8 @@ export const ftCursor: SearchCommand = (call) => {
 
 function readCursor(call: Call, cursor: Cursor): Reply {
   const { args, step, host } = call;
-  // A transaction or script may be evaluated twice, and has no token by which the cursor could detect the repeat.
+  // A transaction or script may be evaluated twice, which would advance the cursor twice. Only a standalone command has
+  // a unique token (`step.token`) by which the cursor detects a repeat.
   if (step === undefined) throw unsupported('FT.CURSOR READ in a transaction or script');
   const count = args.length === 4 ? 0 : integerOf(argument(args, 5));
   if (count === undefined || count < 0) throw searchError('Bad value for COUNT');
@@ -98,8 +99,9 @@ export const ftTagvals: SearchCommand = (call) => {
 };
 
 /**
- * Programs derive new key names from `num_docs`, so FT.INFO waits for an index build as a search does, unless a client
- * has just created or altered the index (Q10).
+ * FT.INFO waits until the index is built, since applications derive new key names from `num_docs`, and a partial count
+ * would make them reuse names. If a client has just created or altered the index, it reports the progress instead
+ * (Q10).
  */
 export const ftInfo: SearchCommand = (call) => {
   const { host, writeSet } = call;

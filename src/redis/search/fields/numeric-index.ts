@@ -1,6 +1,7 @@
 /**
- * The index of a NUMERIC field, and of the geohashes of a GEO field. The numbers are stored twice: by value, to find
- * the rows in a range, and by row, to test the few candidates that the query's other conditions have left.
+ * The index of a NUMERIC field, and of the geohashes of a GEO field. A *row* is the number of a document version. The
+ * values are stored twice: by value, to find the rows in a range, and by row, to test the few candidates that the
+ * query's other conditions have left.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import type { RowList } from '../index/visible-rows.ts';

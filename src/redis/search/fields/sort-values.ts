@@ -1,4 +1,4 @@
-/** The value of each row in one field, so that sorting and grouping need not open documents. */
+/** One field's value for each row (document version), so that sorting and grouping need not read the documents. */
 import type { Field } from '../definition/definition.ts';
 import type { MemoryAccount } from '../memory.ts';
 import { Column } from '../structures/column.ts';

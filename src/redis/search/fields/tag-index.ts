@@ -1,4 +1,4 @@
-/** The index of a TAG field: a list of rows for each tag. */
+/** The index of a TAG field: for each tag, the list of rows (document versions) that have it. */
 import { noteProgress } from '../../../common/progress.ts';
 import type { TagField } from '../definition/definition.ts';
 import type { RowList, VisibleRows } from '../index/visible-rows.ts';

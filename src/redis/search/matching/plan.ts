@@ -1,7 +1,7 @@
 /**
  * A *plan* is a query tree whose words and tags have been looked up in the index. It has the shape of RediSearch's
- * iterator tree, because scores depend on that shape. Terms that occur in no visible row are omitted, so the shape is
- * the same on all replicas.
+ * iterator tree, because scores depend on that shape. Replicas retain different obsolete rows (document versions), so
+ * terms that occur in no row visible to the query are omitted. The shape is then the same on all replicas.
  */
 import { NO_ROWS } from '../structures/row-lists.ts';
 import type { ByField } from '../text/occurrences.ts';

@@ -1,4 +1,4 @@
-/** Turns a query into a plan, or into undefined if the query cannot match. */
+/** Turns a parsed search query into an execution plan (`plan.ts`), or into undefined if the query cannot match. */
 import { unreachable } from '../../../common/invariant.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Nearest, Query, VectorRange } from '../query/query.ts';
@@ -79,7 +79,8 @@ export class Planner {
     if (query.kind === 'union')
       return children.length === 1 ? children[0] : unionNodeOf('union', children, query.weight);
     if (query.children.length <= 1) return children[0];
-    // An intersection that cannot match still counts as a child of a union.
+    // An intersection that cannot match becomes an empty node rather than undefined, so that an enclosing union still
+    // counts it as a child. Scores depend on the shape of the plan.
     return children.length < query.children.length ? emptyNode() : this.#intersection(query, children);
   }
 

@@ -40,7 +40,7 @@ export function allRows(snapshot: Scope): Work<RowList> {
   return rowsOfBits(snapshot.visible.subarray(0, wordsFor(snapshot)), snapshot.count, snapshot);
 }
 
-/** The rows that are also in `among`. If `among` is undefined, the rows that are visible. */
+/** The rows that are also in `among`. If `among` is undefined, the rows that are visible in the query's snapshot. */
 export function* restricted(rows: RowList, among: RowList | undefined, snapshot: Scope): Work<RowList> {
   if (among !== undefined) {
     const [few, many] = rows.length < among.length ? [rows, among] : [among, rows];

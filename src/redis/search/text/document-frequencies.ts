@@ -1,6 +1,6 @@
 /**
- * Counts the documents that contain a term or tag. Only the rows visible to the query are counted: replicas retain
- * different obsolete rows, but must compute the same scores.
+ * Counts the documents that contain a term or tag. Each version of a document is a *row* of the index. Only the rows
+ * visible to the query are counted: replicas retain different obsolete rows, but must compute the same scores.
  *
  * A row list that holds more than 1/32 of all rows gets a bitmap when it is first counted. The bitmap is roughly no
  * larger than the list, and is append-only, so all snapshots share it. A later count therefore reads at most one value

@@ -1,7 +1,8 @@
 /**
- * A query vector, encoded for comparison with the pages of quantized vectors that share one centre (`codes.ts`). A
- * stored vector's byte codes give lower and upper bounds on its exact distance (protocol, Q18). Its sign bits give only
- * an estimate.
+ * A query vector, encoded for comparison with pages of quantized vectors. Each stored vector is relative to its page's
+ * *centre*, a mean of earlier vectors (`codes.ts`), so a probe serves only the pages with one centre. A stored vector's
+ * codes (one byte per dimension) give lower and upper bounds on its exact distance (protocol, Q18). Its sign bits give
+ * only an estimate.
  *
  * L2 and COSINE are derived from the Euclidean distance, which quantization changes by at most the sum of both vectors'
  * quantization errors. For IP, the query's component along the centre is multiplied exactly, and the Cauchy-Schwarz
@@ -23,7 +24,8 @@ import { differingBits, dotProducts } from './loops.ts';
 import { addMultiple, isBounded, quantize, type Rounding, writeSigns } from './quantization.ts';
 
 /**
- * Output buffers for one page, parallel to `places`. Both bounds are infinite for a distance that is known to be NaN.
+ * Output buffers, with one element for each compared vector of a page (the `places` argument). Both bounds are infinite
+ * for a distance that is known to be NaN.
  */
 export interface Bounds {
   readonly sums: Int32Array;
@@ -50,7 +52,11 @@ export class Probe {
   readonly #bits: Uint8Array;
   readonly #rounding: Rounding;
   readonly #isIp: boolean;
-  /** A distance is `constant + productFactor * PRODUCT + factor * (the centred vectors' product or squared distance)`. */
+  /**
+   * A distance is `constant + productFactor * PRODUCT + factor * (the centred vectors' product or squared distance)`.
+   * PRODUCT is stored with each vector: for IP, the centred vector's dot product with the centre; otherwise the
+   * original vector's squared length.
+   */
   readonly #terms: { constant: number; productFactor: number; factor: number };
   /**
    * The floating-point error is at most `fixed + perLength * (the centred vector's length)`. L2 also has a relative

@@ -17,8 +17,8 @@ const STEP_MIN = 1e-100;
 export const aligned = (bytes: number): number => Math.ceil(bytes / ALIGNMENT) * ALIGNMENT;
 
 /**
- * Whether distances to a vector with this squared length are safe from overflow. The error bounds hold only if they
- * are.
+ * Whether distances to a vector with this squared length are safe from floating-point overflow. Only then can the exact
+ * distance be bounded from the quantized vector (`probe.ts`).
  */
 export const isBounded = (square: number, { type }: VectorField): boolean =>
   square < (type === 'FLOAT64' ? 1e200 : 1e36);

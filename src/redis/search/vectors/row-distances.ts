@@ -1,5 +1,6 @@
 /**
- * The candidates of a vector query: rows in ascending order, each with its distance or a lower bound on that distance.
+ * The candidates of a vector query: rows (numbers of document versions) in ascending order, each with its distance or a
+ * lower bound on that distance.
  */
 import type { RowList } from '../index/visible-rows.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';

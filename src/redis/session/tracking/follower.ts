@@ -112,9 +112,9 @@ export class Follower {
   }
 
   /**
-   * Notes that the client's command with this number has run. Invalidations for other clients' earlier writes are sent
-   * now, so that `spare` cannot drop them. They are not sent after a blocked command: as in Redis, the write that
-   * unblocked it counts as part of that command.
+   * Notes that the client's command with this number has run. With NOLOOP, pending invalidations from other clients'
+   * writes are sent now, or `spare` would drop them if this client wrote the same keys. They are not sent after a
+   * blocked command: as in Redis, the write that unblocked it counts as part of that command.
    */
   ran(number: number): void {
     if (this.isNoLoop && number !== this.lastBlocked) this.send();

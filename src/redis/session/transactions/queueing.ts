@@ -19,7 +19,7 @@ import type { OwnerStep, Queued, Step } from './transaction.ts';
 /** What this file needs from `dispatcher.ts`. */
 interface QueueingDeps<C> {
   readonly subscribers: Subscribers;
-  /** The clients of other machines. */
+  /** Handles queued commands that also concern the clients of other servers. */
   readonly others:
     | { finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish }
     | undefined;
@@ -41,7 +41,7 @@ export class Queueing<C extends Client> {
     this.#dispatcher = dispatcher;
   }
 
-  /** Holds an EXEC back, and returns true, if one of its commands without keys could not run yet. */
+  /** Postpones an EXEC, and returns true, if one of its keyless commands (such as PUBLISH) cannot run yet. */
   holds(client: C, { name }: CommandSpec): boolean {
     const { transaction } = client;
     return (

@@ -4,8 +4,8 @@
  *     PIAZZA TRANSACT slot │ number of watches, their numbers │ PACKED │ the commands in pieces (`packed-commands.ts`)
  *     PIAZZA WATCH number key …                               the owner remembers the keys' values for this link
  *
- * Below feature version 4 of the cluster, the watches are followed by each command's word count and words. A SELECT
- * among them sets the database of the commands after it; the default is 0.
+ * While some servers are too old for PACKED (feature version below 4), the watches are instead followed by each
+ * command's word count and words. A SELECT among them sets the database of the commands after it; the default is 0.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { DATABASES_MAX, type Slot, SLOTS } from '../../../common/ids.ts';

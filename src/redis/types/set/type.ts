@@ -1,5 +1,6 @@
 /**
- * How a set is stored: as a single record while it is small, and in B+ tree pages once it is large.
+ * How a set is stored: as a single record while it is small, and in B+ tree pages once it is large. On pages, members
+ * are sorted by their checksum, so a second tree (the index) keeps the order in which Redis would list them.
  *
  *     record   member …                        in the order of Redis (`encoding.ts`)
  *     pages    checksum and member …

@@ -95,8 +95,8 @@ function takeFields(parser: ArgumentParser, wanted: WantedId | undefined): reado
 }
 
 /**
- * The id for a new entry, always above the stored last id. Ids follow the wall clock rather than the partition's clock,
- * because clients compute MINID from the wall clock.
+ * The id for a new entry, always above the stored last id. Ids follow the wall clock, because clients compute MINID
+ * from it. `now` is the partition's clock, which never goes back, and so may be ahead by `aheadMs`.
  */
 function newId(wanted: WantedId, last: Id, { now, aheadMs }: Time): Id | Failure {
   if (last.equals(ID_MAX)) return exhausted;

@@ -72,7 +72,10 @@ export class SortedRows {
     return this.placeOf(Buffer.concat([key, Buffer.of(0)]));
   }
 
-  /** The rows whose keys start with `prefix`, which is a row kind, optionally followed by encoded names. */
+  /**
+   * The rows whose keys start with `prefix`: the code of a kind of row, optionally followed by encoded names, such as a
+   * group's and a consumer's (`layout.ts`).
+   */
   rangeOf(prefix: Buffer): Range {
     const above = Buffer.from(prefix);
     above[above.length - 1] = (above.at(-1) ?? 0) + 1;

@@ -18,8 +18,8 @@ import { openFile } from '../../../storage/io/node-files.ts';
 const NAME = /^backlog\.\d+$/;
 
 /**
- * The free space that the backlog leaves, as a multiple of the disk reserve. Writes are refused below the reserve, and
- * dumps are refused slightly earlier.
+ * The disk space that the backlog must leave free, as a multiple of the reserve (the free space below which client
+ * writes are refused). The margin is needed because saving a dump is refused slightly above the reserve.
  */
 const SPARE_RESERVES = 2;
 

@@ -5,8 +5,8 @@ import { failureLine, lackedSpace, markFailed } from '../store-identity.ts';
 import { mayRebuild } from './store-opening.ts';
 
 /**
- * After damage, restarts the process with an empty store if allowed. After a write error, exits: the disk would fail
- * again.
+ * If the data is corrupt, restarts the process with an empty store, to be rebuilt from other replicas, if that is
+ * allowed. After a write error, exits: the disk would fail again.
  */
 export function giveUpStore(options: SlaveOptions, error: Error): void {
   const { config, ending } = options;

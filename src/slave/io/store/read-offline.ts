@@ -1,4 +1,4 @@
-/** Reads the data directory of a stopped slave, without raising its start count or adding any data. */
+/** Reads the data directory of a stopped slave, without adding any data, or recording this as a start of the slave. */
 import { FEATURE_VERSION } from '../../../common/feature-version.ts';
 import { now, wallNow } from '../../../common/io/clock.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';

@@ -1,6 +1,7 @@
 /**
- * Deletes damaged data that a slave has set aside, once it cannot be the last copy of anything (I15). The newest folder
- * is kept for diagnosis, unless disk space is low: a store that fills half the disk could otherwise never be rebuilt.
+ * A slave moves a damaged store into a separate folder, and is rebuilt from other replicas. This file deletes such
+ * folders once they cannot hold the last copy of anything (I15). The newest folder is kept for diagnosis, unless disk
+ * space is low: a store that fills half the disk could otherwise never be rebuilt.
  */
 import type { Log } from '../../../common/io/log.ts';
 import { deleteSetAside } from '../../../storage/integrity/io/set-aside.ts';
@@ -10,8 +11,8 @@ import { hasMember, type Member, type View } from '../../../common/view.ts';
 import type { State } from '../../state.ts';
 
 /**
- * The wait before the last folder is deleted, because a new leader at first assumes that every slave is alive and
- * healthy.
+ * How long all partitions must seem to have a healthy replica before the last folder is deleted. A newly elected
+ * coordination server at first assumes that every slave is alive and healthy.
  */
 const CERTAIN_MS = 30_000;
 

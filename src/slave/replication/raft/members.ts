@@ -1,5 +1,6 @@
 /**
- * Membership changes and leadership transfers with `raft`. The "heir" is the target of a transfer.
+ * Membership changes and leadership transfers with `raft`. The owner (Raft leader) changes the member list by being
+ * re-elected with the new list. The "heir" is the target of a transfer, and "close" means that the owner stops serving.
  *
  *     add       copy everything to the learner ─► it is caught up ─► elected anew, with the longer list
  *     remove    elected anew, with the shorter list
@@ -7,8 +8,8 @@
  *
  * The coordination server requests these changes, one at a time, and the owner carries them out (`MembersRequest`).
  * Consecutive member lists differ in one member, so their majorities overlap; lists further apart may not. Therefore an
- * owner changes nothing before it is open: by then a majority holds an entry of its epoch, so no older list can elect
- * an owner (R13).
+ * owner changes nothing before it is *open*, that is, before a majority holds an entry of its epoch (term). From then
+ * on, no older list can elect an owner (R13).
  */
 import { epoch, type Epoch, type SlaveId } from '../../../common/ids.ts';
 import type { Newcomer, MembersRequest } from '../../../common/message/control.ts';
@@ -23,8 +24,8 @@ import { majorityOf } from '../majority.ts';
 import { epochAfter, nextEpoch, noop, ownerFirst, renew, stand } from './elections.ts';
 
 /**
- * How far ahead the epoch for adding a replica is chosen, to leave room for elections during the copy. The learner
- * keeps waiting to become a member until a configuration of that epoch or later omits it (G5).
+ * A learner (new replica) is given an epoch this far ahead of the current epoch. It gives up once a configuration of
+ * that epoch or later omits it (G5), so the margin lets the copy survive elections.
  */
 const EPOCHS_TO_WAIT = 16;
 
@@ -42,7 +43,7 @@ export function onMembersRequest(replica: Replica, membersRequest: MembersReques
 function fulfil(replica: Replica, role: Owner, { comes, goes, leads }: MembersRequest, host: Host): void {
   if (role.grow !== undefined && !isFor(role.grow, comes)) dropGrow(replica, host);
   if (comes !== undefined) copyTo(replica, role, { comes, goes }, host);
-  // An owner does not remove itself, and need not be asked to lead (R15).
+  // Ignore a request for the owner to remove itself, or to transfer the leadership to itself (R15).
   else if (goes !== undefined && goes.slave !== host.self.slave)
     change(replica, without(replica, goes), host);
   else if (leads !== undefined && replica.peers.has(leads))

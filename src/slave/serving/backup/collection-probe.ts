@@ -30,7 +30,7 @@ const NEEDED_TIMES = 1.5;
 const ASKED_TIMES = 3;
 
 export interface ProbedTable {
-  /** The live store, which mostly has the same pages on disk as the snapshot. */
+  /** The live store. Prefetching through it helps the snapshot, since the two share most of their disk pages. */
   readonly tables: Pick<TableStore, 'prefetch'>;
   readonly store: Pick<StoreSnapshot, 'get'>;
   readonly id: TableId;

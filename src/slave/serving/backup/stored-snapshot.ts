@@ -14,8 +14,8 @@ import type { LongSnapshot, TableStore } from '../../../storage/table-store.ts';
 import { backupPageOf } from './backup-page.ts';
 
 /**
- * The reply if a page is only partly built. The reader must retry at once, or writers could add keys faster than the
- * read skips them.
+ * The reply if a read was interrupted, because it had to skip too many keys added since the snapshot. The backup client
+ * must retry at once, or writers could add keys faster than the read skips them.
  */
 const AGAIN = new Simple('AGAIN');
 
@@ -53,7 +53,8 @@ export class StoredSnapshot {
       this.#wasInterrupted ? limit : this.#cold.limitFor(this.#tables, span, limit, now);
     const tables = this.#tables;
     const isAwaited: StoredPart['isAwaited'] = (next) =>
-      // WAIT would discard the progress of an interrupted range read.
+      // After an interrupted range read, do not tell the client to wait for the disk (the reply WAIT): that would
+      // discard the read's progress.
       !this.#wasInterrupted &&
       this.#pageMisses.shouldReturn(tables.isCold && lacksPages({ tables, store, id }, next), now);
     const read = (): Reply => {

@@ -1,6 +1,7 @@
 /**
- * The before-images of one snapshot: an LMDB file beside the store. The file is unlinked at once, so the system frees
- * its space when it is closed, and after a crash. Nothing is flushed.
+ * The before-images of one snapshot (the old values of the records changed since it began), in an LMDB file beside the
+ * store. The file is unlinked at once, so the system frees its space when it is closed, and after a crash. Nothing is
+ * flushed.
  *
  *     u32 checksum of key and image │ image
  *
@@ -117,8 +118,8 @@ export class ImageFile implements Images {
   }
 
   /**
-   * Verifies a key's checksum, unless the key is in the index (images can be large). A key missing from the index is
-   * either being added, or damaged.
+   * Verifies the checksum of a key and its image. Images can be large, so keys in the in-memory index are trusted
+   * without a read. A key missing from that index is either being added, or damaged.
    */
   #checkKey(key: Buffer): void {
     if (this.#index.isDropped || !this.has(key)) this.#read(key);

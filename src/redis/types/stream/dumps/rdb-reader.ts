@@ -6,8 +6,9 @@
  *     consumer = name │ seen │ active │ raw ids
  *     producers = seconds │ max messages │ per producer: name, messages with name and id │ added │ duplicates
  *
- * Type 19 adds the first id, the highest deleted id and the counts to type 15. Type 21 adds `active`. In Redis, type 26
- * ends with the producers, and in type 27 each group ends with the raw ids that have no consumer.
+ * RDB type 19 adds the first id, the highest deleted id and the counts to type 15. Type 21 adds `active`. In Redis,
+ * type 26 ends with the producers (the deduplication state of `XADD IDMP`), and in type 27 each group ends with the raw
+ * ids of the pending entries that have no consumer.
  */
 import { EMPTY } from '../../../../common/util/empty.ts';
 import type { Arrivals, Reading } from '../../../rdb/arrivals.ts';
