@@ -1,5 +1,9 @@
 /**
- * What the objects of an archive hold. Each has a head in JSON and a payload (`io/envelope.ts`), and a name (`io/names.ts`).
+ * What the objects of an archive hold. Each has a head in JSON and a payload (`io/envelope.ts`), and a name
+ * (`io/names.ts`).
+ *
+ * An archive is a continuous backup: base backups (full copies) plus the write-ahead log. The log is stored as a chain
+ * of segments, each of which continues the previous one, its parent.
  *
  *     segment    the entries of all partitions since its parent, byte for byte (`slave/log/entry.ts`)
  *     part       some records of a base backup, encoded as log entries
@@ -23,10 +27,10 @@ export interface Track {
   readonly complete: number;
   /** The time of the last archived entry. */
   readonly time: number;
-  /** How far the partition's clock was ahead of its owner's wall clock at `complete`. */
+  /** How far the partition's clock was ahead of its owner's wall clock at the time `complete`. */
   readonly aheadMs: number;
   readonly checksum?: Checksum | undefined;
-  /** The partition's clock shift (`Frame.shiftMs`) at `complete`. */
+  /** The offset from the partition's clock to the archiver's clock (`Frame.shiftMs`) at the time `complete`. */
   readonly shiftMs?: number | undefined;
 }
 
@@ -42,7 +46,10 @@ export const spanning = (one: Interval | undefined, { from, to }: Interval): Int
 export interface Frame {
   readonly partition: number;
   readonly bytes: number;
-  /** Added to an entry's stamp to give its time, which is then clamped between `from` and `to` (A5). */
+  /**
+   * Converts an entry's timestamp from the partition's clock to the archiver's clock. It is added to the timestamp, and
+   * the sum is clamped between `from` and `to` (A5).
+   */
   readonly shiftMs: number;
   readonly from: number;
   readonly to: number;
@@ -67,7 +74,7 @@ export interface SegmentHead extends Head {
   readonly tracks: readonly Track[];
   /** Present after a change of the settings, and repeated periodically. */
   readonly settings?: Settings | undefined;
-  /** Earlier changes of the settings that had to wait for this segment, oldest first. */
+  /** If the settings changed several times before this segment was written: the earlier versions, oldest first. */
   readonly earlierSettings?: readonly Settings[] | undefined;
   /** A clock has jumped, so entries of this period may have wrong times. */
   readonly misdated?: Interval | undefined;

@@ -34,7 +34,7 @@ export const WAVE_WRITES_MAX = 128;
 /** The longest time that a write is held. */
 const HELD_MS_MAX = 20;
 
-/** A wave expects at most this many members back. More clients fill their commits without waiting. */
+/** The maximum number of members that a wave waits for. With more clients, commits are large enough without waiting. */
 const AWAY_MAX = 4 * WAVE_WRITES_MAX;
 
 /** The amount by which a client's score drops when its next write comes late. */

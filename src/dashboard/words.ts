@@ -67,7 +67,7 @@ function closedText({ unavailable, readOnly }: Counts, promiseMs: number): strin
   return `${what} for about ${seconds(promiseMs)}.`;
 }
 
-/** The slaves that were the last to hold lost partitions, as far as the scene knows. */
+/** The slaves that last held the partitions that now have no live replica, as far as the dashboard knows. */
 export function lostWith({ rows, slaves }: Scene): readonly string[] {
   const lost = rows.filter(({ phase }) => phase === 'lost').flatMap(({ members }) => members);
   return slaves.map(({ id }) => id).filter((id) => lost.includes(id));

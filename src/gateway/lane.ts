@@ -8,6 +8,9 @@
  *        │   ▲                                                     │  commands in flight: answered, or `returned`
  *        │   └── RESUME, returned, waiting ◄── a reason to try ◄───┘  new commands: `waiting`
  *
+ * A blocked lane has two queues: `returned` holds commands that were sent and must be resent, and `waiting` holds
+ * commands that were never sent. The lane reopens after a retry pause, or when it has a new owner or link.
+ *
  * When a slave has refused a command for a partition, it refuses that partition's later commands on the same link until
  * it reads `PIAZZA RESUME partition`. So all commands in flight behind a refused one are refused too, in order, and
  * none can overtake it. RESUME is sent each time a lane opens, and only when the lane has no commands in flight.
@@ -21,7 +24,7 @@
  * failed: it may be what crashes them (B4).
  *
  * Sequence numbers are implicit. Both ends derive a write's number from its position on the link, and from the number
- * in RESUME. Only a resent write is preceded by its number, in `AGAIN`.
+ * in RESUME. Only a resent write states its number, in a preceding command `PIAZZA AGAIN number`.
  *
  * Answers and other effects are collected in `state.effects`.
  */
@@ -237,8 +240,8 @@ function ownForward(deadline: Instant, bytes: Buffer): Forward {
 }
 
 /**
- * Sends the acknowledgements (`PIAZZA HEARD`) that are due. They are postponed for partitions whose owner is
- * unreachable.
+ * Tells owners which replies have arrived (`PIAZZA HEARD`), so that they can drop those replies from their
+ * deduplication caches. This is postponed for partitions whose owner is unreachable.
  */
 export function tellHeard(state: State, now: Instant): void {
   for (const lane of takeUntold(state, now)) {

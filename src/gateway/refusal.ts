@@ -63,8 +63,8 @@ export const namingCause = (raw: Buffer): Buffer =>
 const LOST = unknown('answer-lost');
 
 /**
- * Gives an `answer-lost` error the exact text that earlier versions sent, since clients that use `PIAZZA ONCE` may
- * match on that text.
+ * Gives the UNCERTAIN error for a lost reply (`answer-lost`) the exact text that earlier versions sent. Clients that
+ * number their own writes for safe retries (`PIAZZA ONCE`) may match on that text.
  */
 export const forNumbering = (raw: Buffer): Buffer => (isLost(raw) ? LOST : raw);
 

@@ -20,8 +20,8 @@ import { Progress } from './progress.ts';
 import type { CatalogItem } from '../redis/rdb/indexes/catalog-item.ts';
 
 /**
- * The maximum number of `search` lines loaded together. They are batched because each load reads all indexes of the
- * cluster.
+ * The maximum number of `search` lines (definitions of search indexes and aliases) loaded together. They are batched
+ * because each load reads all indexes of the cluster.
  */
 const SEARCH_LINES_MAX = 256;
 
@@ -42,7 +42,7 @@ class Load {
   #line = 0;
   #bytes = 0;
   #expired = 0;
-  /** Whether the value that is being read had expired at its first line. */
+  /** Whether the current value had already expired when its first line was read. A large value spans several lines. */
   #isExpired = false;
   #takesLarge: boolean | undefined;
   /** What is wrong with the line at which the import stopped. */

@@ -15,7 +15,7 @@ const AHEAD = 8;
 export interface About {
   readonly format: number;
   readonly cluster: string;
-  /** The key's `ArchiveKey.check`. Absent if the archive is not encrypted. */
+  /** A fingerprint of the encryption key (`ArchiveKey.check`). Absent if the archive is not encrypted. */
   readonly key?: string | undefined;
 }
 

@@ -1,6 +1,9 @@
 /**
  * The messages between `piazza-archive` and the servers, as JSON. A gateway accepts all of these commands.
  *
+ * READ sends a `Question` to one slave. The log entries in its answer come in pieces: the reply has their total size, a
+ * `name` for this answer, and the first piece. MORE fetches the piece at byte offset `from`.
+ *
  *     PIAZZA ARCHIVE VIEW                  → ArchiveView
  *     PIAZZA ARCHIVE READ slave Question   → [Answer, bytes of its entries, name, their first piece]
  *     PIAZZA ARCHIVE MORE slave name from  → the next piece
@@ -131,7 +134,7 @@ export const aliveIn = ({ slaves }: ArchiveView): readonly string[] =>
   slaves.flatMap(({ id, isDead }) => (isDead ? [] : id));
 
 const NAME_MAX = 256;
-/** The longest cursor, which is a key of the store in base64. */
+/** The maximum length of a base backup's cursor, which is a storage key in base64. */
 const CURSOR_MAX = 4_096;
 
 const whole = integer(0, Number.MAX_SAFE_INTEGER);

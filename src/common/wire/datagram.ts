@@ -34,7 +34,7 @@ export interface Heartbeat {
   readonly unheard: readonly SlaveId[];
   /** The event loop is blocked but making progress, or a very large write is under way (B2). */
   readonly isBusy?: boolean;
-  /** The fingerprint of the command that is to blame if the slave dies now (B4); 0: none. */
+  /** The fingerprint of the running command, which is suspected as the cause if the slave dies now (B4); 0 if none. */
   readonly suspect?: number;
 }
 

@@ -1,11 +1,13 @@
 /**
- * Decides, before each plan, what happens to a slave whose tables are damaged (K4).
+ * Decides what happens to a slave whose tables are damaged (K4). This runs each time before partitions are reassigned.
+ * The message `rebuild` tells a slave to set its data aside, and to start again with an empty store.
  *
  *     all its partitions have an intact replica    its store is journaled as failed ─► `rebuild` ─► it rejoins empty
  *     otherwise                                    it stays, and is removed wherever another member is less damaged
  *
  * A damaged slave may hold the last copy of a partition. So it is rebuilt only if other members are connected, and
- * reported no damage when they registered. It is declared dead in the same step, so that no later fence relies on it.
+ * reported no damage when they registered. It is declared dead in the same step, so that no later failover relies on
+ * its log.
  *
  * With `raft`, a connected member may be too far behind to count towards a majority, and only the owner knows that. So
  * each partition first removes the damaged slave (R13), which is rebuilt once it is a member of no partition.
@@ -43,7 +45,8 @@ export function onDamaged(state: State, slave: SlaveId, { partitions, why }: Dam
       level: 'warn',
       slave,
     });
-  // Reset `irreplaceable`, so that the list is sent to the slave again. A slave forgets the list when it registers.
+  // `irreplaceable` lists the partitions that have no less damaged member. Reset it, so that the list is sent to the
+  // slave again: a slave forgets the list when it registers.
   session.damaged = { partitions: new Set(partitions), why, irreplaceable: undefined };
   state.mustPlan = true;
 }
@@ -97,7 +100,8 @@ export function refusalOfSalvaged(
 function sendAway(state: State, session: Session): void {
   const { slave, store, link } = session;
   state.failedStores.add(store);
-  // This slave's log is about to be discarded, so its answer to a fence must not stand in for another member's (F10).
+  // A failover in progress (a fence) may count on this slave's log instead of waiting for another member. That log is
+  // about to be discarded, so drop the slave's answer (F10).
   for (const { answers } of state.fences.values()) answers.delete(slave);
   note(
     state,
@@ -127,7 +131,7 @@ function keep(state: State, session: Session, damaged: Damaged, held: readonly P
   sendTo(state, session.slave, { kind: 'irreplaceable', partitions });
 }
 
-/** The partitions of which the slave is a member, or may have become one as a learner. */
+/** The partitions of which the slave is a member, or may just have become a member after copying their data. */
 function partitionsOf(state: State, self: Member): readonly Partition[] {
   const isHeld = (partition: Partition): boolean => {
     const intention = state.intentions.get(partition);

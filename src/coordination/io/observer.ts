@@ -80,7 +80,8 @@ export class Observer {
   }
 
   /**
-   * The per-host part of the status. Unlike `/safez`, this sends no requests, so a silent host cannot delay the status.
+   * The per-host part of the status. Unlike the health check `/safez`, this does not contact the other hosts, so a
+   * silent host cannot delay the status.
    */
   #machines({ slaves }: Status): Pick<Status, 'slaves' | 'machines' | 'safety' | 'zoneSafety'> {
     const { state } = this.#runner;

@@ -125,7 +125,7 @@ export class Roster {
   #self(question: Asked | undefined): ServerContact {
     const { own, beside, zone, leadership } = this.#options;
     const address = this.#options.address();
-    // A probe polls every few milliseconds, and does not need the usage.
+    // `question` is set for a health probe, which polls every few milliseconds and does not need the resource usage.
     const usage = question === undefined ? this.#options.usage() : undefined;
     return {
       usage: usage && { ...usage, clockOffsetMs: 0 },

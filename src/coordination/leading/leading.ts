@@ -226,7 +226,10 @@ export class Leading {
     this.#voterChange.nominate(request);
   }
 
-  /** The states of our own voter, and of the connected voters that our journal names, directly or indirectly (J5). */
+  /**
+   * The states of our own voter and of the trusted connected voters: those that our journal lists, and those that their
+   * journals list in turn (J5).
+   */
   #marks(): ReadonlyMap<StoreId, VoterState> {
     const marks = new Map([...this.#contacts].map(([voter, { mark }]) => [voter, mark]));
     const { store, mark } = this.#own;

@@ -1,5 +1,6 @@
 /**
- * Membership change of the metadata log (journal): one voter at a time, by joint consensus (J6). To replace b with c:
+ * Membership change of the metadata log (journal): one voter at a time, by joint consensus (J6). Each bracket below is
+ * a list of voters. To replace voter b with c, while P and a stay:
  *
  *     [P a b] ─► [P a c] [P a b] ─► [P a c] ─► b is released
  *                 both majorities
@@ -31,7 +32,10 @@ export class VoterChange {
   #silent: ReadonlyMap<StoreId, Instant> = new Map();
   /** The zone of each candidate, and the last known zone of each absent voter. */
   #zones: ReadonlyMap<StoreId, string> = new Map();
-  /** The leadership check (J8) whose answers the next change of voters waits for, and when it was sent. */
+  /**
+   * The number and send time of the leader's last request that the voters confirm its term (J8). The next change of
+   * voters waits for their answers.
+   */
   #poll: { readonly number: number; readonly at: Instant } | undefined;
 
   /** Whether the last `go` found no voter to add, remove or wait for. */

@@ -51,8 +51,8 @@ export function upgradeStatusOf(state: State): Pick<Status, 'upgrading' | 'isUpg
 }
 
 /**
- * Finishes the upgrade when it is due and no old server is left. Call this in each step before planning, so that a new
- * cluster assigns its first partitions under the right feature version.
+ * Finishes the upgrade when it is due and no old server is left. Call this in each step of the coordinator before
+ * partitions are assigned, so that a new cluster starts with the right feature version.
  */
 export function lookForLaggards(state: State): void {
   if (state.level >= FEATURE_VERSION) return;

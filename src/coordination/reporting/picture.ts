@@ -73,7 +73,7 @@ function slaveOf(state: State, record: SlaveRecord, at: number): PictureSlave {
   };
 }
 
-/** How long until a returned slave gets back ownership of its partitions; 0 if it is not waiting for any. */
+/** How long until a slave that has rejoined gets back ownership of its partitions; 0 if it is not waiting for any. */
 function waitsForMs({ grace, now, placement, target }: State, slave: SlaveId): number {
   const leftMs = (grace.returned.get(slave) ?? now) - now;
   const lacks = (): boolean =>
@@ -154,7 +154,7 @@ export class PictureChanges {
     const isBusy = closed.size + intentions.size + membersRequests.size + lost.size > 0;
     const isSame = view === this.#view && target === this.#target && serving.size === this.#serving;
     if (isSame && !isBusy && !this.#isBusy) return {};
-    // Rows depend on the target, and on which slaves are alive.
+    // Rows depend on the planned assignment of partitions (`target`), and on which slaves are alive.
     const isNew = target !== this.#target || view.slaves !== this.#view?.slaves;
     this.#view = view;
     this.#target = target;

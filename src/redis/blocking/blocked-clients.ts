@@ -41,7 +41,7 @@ interface Blocked {
 }
 
 export class BlockedClients {
-  /** The clients that blocked during an upgrade, before all owners supported waits. */
+  /** The clients that block by retrying their command, because owners of an older version cannot queue waits. */
   readonly retrying: RetryingClients;
   readonly #clock: Pick<Clock, 'after'>;
   readonly #blocked = new Map<object, Blocked>();

@@ -123,7 +123,7 @@ class BlockingCommand implements WaitingRequest {
   readonly #denial: () => Failure | undefined;
   readonly #ticket: Ticket;
   #args: readonly Buffer[];
-  /** The rule's `resolve` step, while it still has to run. Cleared once it has succeeded. */
+  /** The step that resolves arguments such as `$` in XREAD before the first attempt. Cleared once it has succeeded. */
   #resolve: BlockingRule['resolve'];
   /** Gives the client the reply to its last attempt. */
   #tell: () => void = () => undefined;
@@ -159,8 +159,8 @@ class BlockingCommand implements WaitingRequest {
   ask(hear: (finding: Finding) => void, ready?: Key): void {
     this.client.restartClock?.();
     if (this.#resolve === undefined) return this.#attempt(hear, ready);
-    // Clear the mark during the helper queries. Otherwise their reports would be mistaken for the blocking command's
-    // report, and invalidations would be delayed until its reply (M10).
+    // Send the queries that resolve the arguments without the command's tracking id (mark). Otherwise client-side
+    // caching would conclude that the blocking command has run, and delay invalidations until its reply (M10).
     const { mark } = this.client;
     this.client.mark = undefined;
     this.#resolve(this.#args, this.#query, (resolved) => {
@@ -181,7 +181,8 @@ class BlockingCommand implements WaitingRequest {
       hear(finding);
     };
     if (this.#spec.kind === 'write') return this.#waitAtOwner(heard);
-    // Try a plain read first: unlike a wait it needs no sequence number, and can be repeated after any failure.
+    // Try a plain read first. A wait is sent like a write, with a sequence number for deduplication, whereas a read can
+    // simply be repeated after any failure.
     this.ask((finding) => {
       this.hasBlocked ||= finding === 'nothing';
       if (finding !== 'nothing' || this.#isWithdrawn) heard(finding);

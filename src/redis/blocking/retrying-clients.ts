@@ -1,6 +1,7 @@
 /**
  * The fallback for blocking commands during a rolling upgrade. Older owners cannot queue blocked clients, so the
- * client's server retries the command whenever a key changes (protocol, W16). A "round" is one batch of such retries.
+ * client's server retries the command whenever a key changes (protocol, W16). A "round" is one batch of such retries. A
+ * client "asks" by running its command without blocking, and "probes" by checking for data without popping it.
  *
  *     BLPOP ─► nobody is blocked at its keys ─► it asks the owner ─► an element: answered
  *        └───► others are ─► it probes ─► something is there: it asks after them   │
@@ -43,7 +44,7 @@ interface Waiter {
   stopClock: () => void;
 }
 
-/** The clients of one group at one key. */
+/** The clients that wait on one key, and compete for the same elements (`BlockedRequest.group`). */
 interface Queue {
   readonly key: Key;
   readonly isWokenBy: BlockedRequest['isWokenBy'];
@@ -313,7 +314,7 @@ export class RetryingClients {
   /** Resumes a newcomer whose probe saw data, once a round has emptied the keys it shares with blocked clients. */
   #lookAgain(waiter: Waiter): void {
     if (waiter.queues.length === 1) this.#block(waiter);
-    // Several keys must be found empty at the same moment.
+    // A client with several keys may block only if all of them are empty at the same moment, so check them again.
     else if (waiter.queues.every(hasBlocked) && !waiter.isOver) this.#enter(waiter);
     else this.#askFirst(waiter);
   }

@@ -19,7 +19,10 @@ import { ONLY_SHORT_KEYS, ONLY_STRINGS, TOO_LARGE, TOO_LARGE_YET } from './refus
 export interface Conditions {
   /** How many databases there are. */
   readonly databases?: number | undefined;
-  /** Maps the database numbers that clients select to those in the store. `find` and effects use the stored numbers. */
+  /**
+   * Maps the database numbers that clients select to those in the store, which differ after a SWAPDB. Lookups (`find`)
+   * and logged writes use the stored numbers.
+   */
   readonly databaseMap?: DatabaseMap | undefined;
   /** Whether one partition has all keys. */
   readonly holdsAll?: boolean | undefined;

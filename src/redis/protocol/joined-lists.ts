@@ -2,7 +2,7 @@
  * Concatenates RESP lists that arrive one by one into a single reply: `*2 a b` and `*1 c` become `*3 a b c`. RESP3 maps
  * and sets are joined in the same way.
  *
- * Each list is copied as it comes, so that no turn has to copy all of them.
+ * Each list is copied as it comes, since copying all of them at the end would stall the event loop.
  */
 import { invariant } from '../../common/invariant.ts';
 

@@ -1,6 +1,9 @@
 /**
  * Encodes the messages that the gateway and the slaves exchange on behalf of their clients.
  *
+ * In the examples, `news` is a channel, and `colour` and `size` are keys, each followed by its keyspace events. A mark
+ * is the id that a gateway gives a command for client-side caching.
+ *
  *     PIAZZA DELIVER channel news hello         a published message; slaves leave out the first two words
  *     changes colour "set expire" size ""       changed keys, from a slave; replicas report them without events
  *     changes colour "2 set"                    the same in database 2

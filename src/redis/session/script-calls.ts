@@ -74,7 +74,7 @@ const passesOn = (reply: Reply, error: Failure | undefined): boolean =>
 class Run implements RunObserver {
   readonly #deps: ScriptCallsDeps;
   readonly #script: Script;
-  /** The records to make only if the run finishes here. */
+  /** The updates of statistics and logs that are applied only if the run finishes on this server. */
   readonly #postponed: (() => void)[] | undefined;
   /** The lines for MONITOR; undefined if nobody monitors. */
   readonly #lines: string[] | undefined;

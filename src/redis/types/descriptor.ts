@@ -2,6 +2,9 @@
  * What the rest of Piazza needs to know about a collection type. Each type has a descriptor in `type.ts` of its folder,
  * and `table.ts` lists them. No code outside that folder asks for a type by its name.
  *
+ * A small collection is stored as a single *record*, and a large one in B+ tree *pages*. A *text* is a byte string,
+ * such as a field or a member.
+ *
  * All descriptors must set their fields in the order below, because V8 reads objects of the same shape faster.
  */
 import type { Feature } from '../../common/feature-version.ts';
@@ -31,7 +34,10 @@ export interface TypeDescriptor<Name extends string = string> extends RecordForm
   readonly keepsArrivals?: ((record: Packed, limits: EncodingLimits) => boolean) | undefined;
   readonly rdb: RdbForm;
   readonly restore: RestoreForm;
-  /** The feature that all servers must support, besides collections, before this record may be stored. */
+  /**
+   * The feature that all servers must support before this record may be stored, if basic support for collections is not
+   * enough. This matters during a rolling upgrade.
+   */
   readonly featureOf?: (record: Buffer) => Feature;
   /** Whether this collection stays in a single record, however large it grows, instead of moving to B+ tree pages. */
   readonly staysRecord?: (record: Packed) => boolean;
@@ -43,8 +49,8 @@ export interface TypeDescriptor<Name extends string = string> extends RecordForm
   /** A custom export format. By default a collection is exported as the list of its texts. */
   readonly json?: JsonForm;
   /**
-   * Adds `ms` to the times in a record or partial record, because dumps use the wall clock. Omitted by types that store
-   * no times.
+   * Adds `ms` to the times in a record or partial record. This converts between the partition's clock, which stored
+   * times use, and the wall clock, which dumps use. Omitted by types that store no times.
    */
   readonly shifted?: (record: Buffer, ms: number) => Buffer;
 }

@@ -232,5 +232,5 @@ function addChannels(draft: SelectorDraft, glob: string): Mistake | undefined {
   return hasSpace(glob) ? syntax : draft.addChannels(glob);
 }
 
-/** Whether the text has whitespace or a zero byte, which could not be written to a user's line. */
+/** Whether the text has whitespace or a zero byte, which cannot appear within a rule in an ACL file. */
 export const hasSpace = (text: string): boolean => /[ \t-\r\0]/.test(text);

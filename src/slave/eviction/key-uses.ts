@@ -3,7 +3,7 @@
  * cause no writes, and a new owner starts from scratch.
  *
  * The frequency counter is Redis' logarithmic one (`lfu-log-factor`). It falls by one per `lfu-decay-time`, and is kept
- * only under an `lfu` policy. Under an `lrm` policy only writes count as uses.
+ * only under an `lfu` policy. Under an `lrm` (least recently modified) policy only writes count as uses.
  *
  * Invariant: no key is said to be idle for longer than it is (protocol, C4).
  */

@@ -25,7 +25,7 @@ import { messageOf } from '../../common/util/thrown.ts';
 import { after, type Instant, NEVER } from '../../common/time.ts';
 import { afterSlack, slackMs } from '../../common/clocks/io/thread-lateness.ts';
 
-/** A server with a secret hangs up on whoever does not speak TLS. */
+/** A hint for the log. A server that has a cluster secret requires TLS, and hangs up on a slave that has no secret. */
 const ANY_SECRET = ' without an answer; if it has a --secret-file, this slave needs the same one';
 
 export interface ControlEvents {
@@ -47,8 +47,8 @@ const REDIAL = { firstMs: 100, maxMs: 500 };
 const DIAL_MS_MAX = 2_000;
 
 /**
- * The dial timeout in the first rounds if there are several servers, since a dead machine never answers. Later rounds
- * have pauses and a longer timeout, which a busy server needs.
+ * The dial timeout for the first `SHORT_ROUNDS` passes over a list of several servers, so that a dead host is skipped
+ * quickly. Later passes have pauses and a longer timeout, which a busy server needs.
  */
 const DIAL_MS_SHORT = 300;
 const SHORT_ROUNDS = 2;
@@ -72,8 +72,8 @@ const isSame = (a: Address | undefined, b: Address | undefined): boolean =>
   a?.host === b?.host && a?.port === b?.port;
 
 /**
- * Notes whether the link reached the right server. A redirect to the dialled address shows that the name led to another
- * server (I18).
+ * Records whether the dialled host name resolved to the intended server, since its cached IP address may be stale. If
+ * the reply redirects to the very address that was dialled, some other server must have answered (I18).
  */
 function noteAnswer(link: Link, server: Address, message: ToSlave): void {
   const leader = message.kind === 'refused' ? parseAddress(message.leader ?? '') : undefined;
@@ -342,7 +342,7 @@ export class ControlLink {
     this.#events.message(message, { host: link.remoteAddress ?? host, port });
   }
 
-  /** Passes a request to the journal voter, and answers on the link that the request came from. */
+  /** Passes a request to this slave's replica of the metadata log, and answers on the link that it came from. */
   #onQuestion(link: Link, question: Question | undefined): void {
     if (question === undefined) link.destroy('it sent an invalid message');
     else this.#events.question(question, (answer) => link.send(encodeKeeping(answer)));

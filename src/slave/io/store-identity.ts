@@ -1,6 +1,8 @@
 /**
  * The identity of a data directory: which slave and cluster it belongs to, its start count, and whether it is usable.
  *
+ * The identity is stored under the key `i`, as JSON with a checksum ("sealed"):
+ *
  *     i │ sealed { format, store id, its key, cluster id, slave, boots, kernel boot }       FAILED: a file beside the data
  *
  * A store gets its id once, when it is empty, and counts its starts. So the cluster can tell a returning slave from a
@@ -153,7 +155,7 @@ export async function takeIdentity(
       : { store: before.store, secret: before.secret, format: before.format }),
     clusterId: before?.clusterId,
     slave: slaveId(config.id),
-    // A damaged log may have lost the count of the last start.
+    // Skip a number when salvaging a damaged store, since its log may have lost the last start's increment.
     boots: (before?.boots ?? 0) + (isSalvaging ? 2 : 1),
     kernelBoot,
   };

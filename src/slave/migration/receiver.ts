@@ -45,7 +45,10 @@ export function onCopyBegin(replica: Replica, owner: Member, begin: Begin, host:
   if (!isLate) host.protocol.elections?.refuse(replica, owner.slave, begin.epoch, host);
 }
 
-/** Whether a `copy-begin` is a duplicate. Epochs are compared too, since a re-elected owner may reuse a grow number. */
+/**
+ * Whether a `copy-begin` is a duplicate. `grow` is the id of the copy. Epochs are compared too, since a re-elected
+ * owner may reuse an id.
+ */
 const isRepeated = ({ grow, epoch }: Begin, learning: Learning): boolean =>
   grow === learning.grow && epoch <= learning.base;
 
@@ -56,7 +59,8 @@ function startLesson(replica: Replica, owner: Member, begin: Begin, host: Host):
   const lesson = { grow, base: epoch, owner, next: 0, begin: base };
   if (mode === 'onward' && samePosition(base, replica.table.applied) && canResume(replica))
     return leadOn(replica, { ...lesson, isOnward: true, saved: -1 }, host);
-  // The owner may want to resume from offered data that this slave has since dropped. Offer the current position.
+  // The owner may want a partial resync from a position that this slave offered earlier, but no longer has. Offer the
+  // current position.
   if (mode === 'onward' || (mode === 'ask' && canResume(replica))) return offer(replica, owner, begin, host);
   learn(replica, { ...lesson, isOnward: false, saved: 0 }, base, host);
   sayState(replica, host);

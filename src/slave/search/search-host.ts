@@ -36,8 +36,9 @@ export class SlaveSearchHost implements SearchHost {
   }
 
   /**
-   * Whether the reply may be discarded and the read evaluated again (`readHere` returns `later`). Also true on a
-   * follower, which may lag behind and so never serves a search that runs in steps.
+   * Whether the reply may be discarded and the read evaluated again, because the read must first wait for a commit or
+   * another member (`readHere` returns `later`). Also true on a follower, which may lag behind and so never serves a
+   * long search that pauses and resumes.
    */
   isTentative({ lapsedAt }: WriteSet): boolean {
     const { host, move } = this.#slave;

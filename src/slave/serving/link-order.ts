@@ -28,7 +28,7 @@ import { TRYAGAIN } from '../replication/history.ts';
 
 /** A command that is pending in the state machine, or was answered in the current step. */
 export interface Ordered {
-  /** Rises with each command of the link. */
+  /** The command's ticket: a serial number that rises with each command of the link. */
   readonly ticket: number;
   readonly isWrite: boolean;
   /** Whether the state machine has answered; then `reply` is its answer. */

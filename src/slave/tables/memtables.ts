@@ -104,7 +104,7 @@ export class Memtables {
     return this.get(key) !== undefined;
   }
 
-  /** The last effect on each key. */
+  /** Yields the latest write or deletion of each key. */
   *values(): IterableIterator<Held> {
     const { active, frozen } = this;
     for (let row = 0; frozen !== undefined && row < frozen.size; row += 1)
@@ -112,7 +112,7 @@ export class Memtables {
     for (let row = 0; row < active.size; row += 1) yield new Held(active, row);
   }
 
-  /** The effects on keys that clients never see, the older first. A key may come twice. */
+  /** Yields the rows of internal keys, which clients never see, the frozen memtable first. A key may come twice. */
   *hidden(): IterableIterator<Held> {
     for (const memtable of this.#both) for (const row of memtable.hidden) yield new Held(memtable, row);
   }

@@ -3,6 +3,9 @@
  *
  *     records ─► the checkpoint record (sum) and long dedup entries ─► the expiry indexes ─► do the totals agree?
  *
+ * The checkpoint record ("sum") holds the expected count and digest of the records. Dedup entries serve to recognize
+ * retried writes; long ones are stored in records of their own.
+ *
  * The pass holds no snapshot, since an open snapshot makes the store's file grow. Instead it keeps running totals,
  * which checkpoints correct for each changed key before the cursor. The caller sets the pace.
  *
@@ -41,7 +44,7 @@ export interface Expected {
 const BYTES_A_RECORD = 1_024;
 const SEEK_COST = 16;
 
-/** How much the pass must read per unit that checkpoints write, so that it finishes however fast the table grows. */
+/** The pass must read this many times as much as checkpoints write, so that it ends however fast the table grows. */
 const READ_FACTOR = 2;
 
 interface Stage extends Span {

@@ -1,6 +1,6 @@
 /**
- * Sends the batches that are due, and lets the spool's reader wait for their replies. Used for both the dump and the
- * stream.
+ * Sends the commands of a live migration (a move) to the cluster in batches. The commands are read from the spool, the
+ * local copy of the source's dump and replication stream. The spool's reader can wait here for the replies.
  */
 import { invariant, unreachable } from '../../common/invariant.ts';
 import type { MoveApi } from '../cluster/move-api.ts';

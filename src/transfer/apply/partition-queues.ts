@@ -1,6 +1,9 @@
 /**
  * Per-partition queues of the commands that were read from a source but are not committed yet, and their batching.
  *
+ * The source is a Redis that is being migrated. Its dump and replication stream are buffered on disk, in the spool. A
+ * position is a place in that input (`positions.ts`).
+ *
  *     add, add, endAt(position) ─► a queue for each partition ─► take ─► a batch ─► onAppliedOffset
  *
  * A command stays queued until its partition's applied offset (the position committed there) reaches the command's end.
@@ -260,8 +263,8 @@ export class PartitionQueues {
   }
 
   /**
-   * Finds an idle queue whose applied offset lags. A lag within the dump is harmless, since the dump is only deleted as
-   * a whole.
+   * Finds an idle queue whose applied offset lags, and so keeps old spool data from being deleted. A lag within the
+   * dump is harmless, since the dump is only deleted as a whole.
    */
   #idleAndDue(nowMs: number): Queue | undefined {
     if (offsetAt(this.#position) === undefined) return undefined;

@@ -1,5 +1,6 @@
 /**
- * A position is a place in what one source has sent, as one number that only grows: first through the dump, then through the stream.
+ * A live migration (a move) receives an RDB dump from its source, and then the replication stream. A position is a
+ * place in that input, as one number that only grows:
  *
  *     0 ── commands of the dump, as `slot-order.ts` gives them ── STREAM_START ── replication offsets ──►
  *

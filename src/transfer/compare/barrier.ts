@@ -1,6 +1,6 @@
 /**
- * Lets `compare` wait until a move in another process has caught up, whatever the move's method and direction. The two
- * processes communicate through this cluster's pub/sub:
+ * Lets `compare` wait until a move (a live migration from or to Redis) in another process has caught up, whatever the
+ * move's method and direction. The two processes communicate through this cluster's pub/sub:
  *
  *     compare ── PUBLISH piazza:move:catch-up token ──► the move catches up ── PUBLISH piazza:move:caught-up token ──► compare
  *

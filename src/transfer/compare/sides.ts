@@ -1,5 +1,6 @@
 /**
- * Decides whether keys differ between two stores, even while both are being written.
+ * Decides whether keys differ between two stores, even while a live migration (a move) copies writes from one to the
+ * other.
  *
  *     read both sides ─► equal? ─► wait until the move has caught up ─► read both again ─► equal?
  *                                  neither side has changed the key meanwhile ─► it differs

@@ -21,8 +21,8 @@ export function restoring(record: KeyRecord, keeps = false): Words {
 }
 
 /**
- * Runs one command per key. ARGV has the merge mode, and then for each key a word count and the command's words without
- * the key. Returns the number of existing keys that were kept.
+ * Runs one command per key. ARGV has `keep` or `replace`, which says what happens to existing keys, and then for each
+ * key a word count and the command's words without the key. Returns the number of existing keys that were kept.
  */
 const SCRIPT = `
 local kept, at = 0, 2

@@ -9,8 +9,8 @@ import type { FenceRecord } from '../spool/records.ts';
 import { settingsOf } from './fence-settings.ts';
 
 /**
- * The timeout for a replica. A slower replica is left unfenced, since the application's writes may be blocked
- * meanwhile.
+ * The timeout for a replica. A slower replica is skipped, and does not get the setting that blocks writes. Waiting
+ * longer could prolong the application's downtime, since its master may already be refusing writes.
  */
 const ANSWER_MS_MAX = 1_000;
 
@@ -34,8 +34,8 @@ export async function replicasOf(master: Server, signal: AbortSignal): Promise<r
 }
 
 /**
- * The addresses of a master's replicas. Skips replicas that announce no port, such as the move's own link, since they
- * are never promoted.
+ * The addresses of a master's replicas. Skips replicas that announce no port, such as this migration's own replication
+ * link, since they are never promoted.
  */
 async function addressesOf(master: Server): Promise<readonly Address[]> {
   const shard = (await mastersOf(master)).find(({ endpoint }) => formatAddress(endpoint) === master.name);

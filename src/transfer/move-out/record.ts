@@ -1,4 +1,7 @@
-/** The state of a `move-out`, stored as JSON in the move's directory. It contains no password. */
+/**
+ * The state of a `move-out` (a live migration out of this cluster), stored as JSON in the move's directory. It contains
+ * no password.
+ */
 import { flag, list, oneOf, optional, record, text } from '../../common/wire/shape.ts';
 import type { MoveDirectory, RecordFile } from '../spool/move-directory.ts';
 import { type Access, accessShape, parsed } from '../spool/records.ts';

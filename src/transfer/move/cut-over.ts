@@ -1,5 +1,6 @@
 /**
- * Ends a move: waits until the lag is small, fences the writers of the source, copies the rest, compares, and commits.
+ * Ends a live migration (a move): waits until the lag is small, blocks writes at the source (the fence), copies the
+ * rest, compares both sides, and commits, which lets the target accept writes.
  *
  * Invariant: when a cut-over returns or throws, either the move is known to be committed, or the fence is lifted.
  */

@@ -1,6 +1,6 @@
 /**
- * The interfaces through which `supervisor.ts` and `cut-over.ts` drive a move in either direction. All errors are
- * `PiazzaError`s with a one-line message.
+ * The interfaces through which `supervisor.ts` and `cut-over.ts` drive a move: a live migration into or out of this
+ * cluster. All errors are `PiazzaError`s with a one-line message.
  */
 import type { MoveProgress } from './progress.ts';
 import type { CutOverOptions } from './orders.ts';

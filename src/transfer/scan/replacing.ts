@@ -54,17 +54,24 @@ export function replacementOf(database: number, { key, value }: RemoteKey, diale
   return dialect === 'piazza' && found.count === 1 ? restore : inSteps(addingParts(name, found.parts));
 }
 
-/** Chooses how pages are written. A stream, recognised by its `groupsChecksum`, needs special commands at a Redis. */
+/**
+ * Chooses how a collection that is read page by page is written. A stream, recognised by its `groupsChecksum`, needs
+ * special commands if the target is a Redis.
+ */
 const adderOf = ({ groupsChecksum }: { readonly groupsChecksum?: number }, dialect: Dialect) =>
   dialect === 'redis' && groupsChecksum !== undefined ? addingStream : addingParts;
 
 function surelyTakes(dialect: Dialect, payload: Buffer): boolean {
   if (dialect === 'piazza') return payload.length <= SURE_BYTES_MAX;
-  // Streams use RESTORE in any format, since only a DUMP payload carries their idempotent producers.
+  // Streams use RESTORE in any RDB version, since only a DUMP payload carries the deduplication state of their
+  // idempotent producers.
   return formatOfPayload(payload).version <= VERSIONS.withFunctions || isStream(payload);
 }
 
-/** The key is built in place: nobody reads the target before the cut-over. */
+/**
+ * Builds the value under its final key. Nobody sees it half built, since clients use the target only after the
+ * migration.
+ */
 async function* stepsOf(
   name: Buffer,
   additions: AsyncIterable<Iterable<Words>>,

@@ -1,4 +1,7 @@
-/** A Redis or Piazza as the source of a move by scan. */
+/**
+ * A Redis or Piazza as the source of a live migration (a move) that lists the keys with SCAN, and learns of later
+ * changes through CLIENT TRACKING.
+ */
 import type { Key } from '../../common/ids.ts';
 import type { Keyspace } from '../remote/keyspace.ts';
 import type { Store } from '../remote/store.ts';
@@ -28,8 +31,8 @@ export class StoreSource implements Source {
   readonly #options: SourceOptions;
   readonly #tracking: Tracking | undefined;
   /**
-   * The source's count of SWAPDB calls, which tracking does not report. Undefined if INFO lacks it, which the move's
-   * check warns about.
+   * The source's count of SWAPDB calls, which is polled because tracking does not report swaps. Undefined if INFO lacks
+   * the count; the check before a move warns about that.
    */
   #swaps: number | undefined;
 

@@ -21,7 +21,8 @@ export const visitorRoute =
   };
 
 /**
- * Accepts only the placeholder login that means "logged out", so that the browser caches it in place of the real one.
+ * Browsers cache HTTP Basic credentials, and offer no logout. So the dashboard sends a placeholder login, the only one
+ * that this route accepts, and the browser caches it in place of the real login.
  */
 export const logoutRoute: Route = (request, response) => {
   if (isLoggedOut(request)) return sendText(response, 200, 'logged out');

@@ -1,4 +1,4 @@
-/** Runs the steps of the laboratory's guided tour strictly in sequence, however fast the user clicks. */
+/** Runs the guided tour of the laboratory (a simulated cluster) strictly step by step, however fast the user clicks. */
 import type { Step } from '../scenes.ts';
 import type { Lab } from './lab.ts';
 

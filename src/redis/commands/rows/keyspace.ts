@@ -6,7 +6,7 @@ import type { Read } from '../../keyspace/data.ts';
 import { flushall, flushdb } from '../../types/generic/flush.ts';
 import { read, type Row, write } from '../row.ts';
 
-/** The row of a read over all keys. `run` is used in transactions and scripts. */
+/** The command table's entry for a read over all keys. `run` is used in transactions and scripts. */
 const look = (name: string, run: Read, summary: string, remark: string): Row => ({
   ...read(name, run, summary, { remark }),
   kind: 'ring',

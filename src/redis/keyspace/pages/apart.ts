@@ -12,7 +12,8 @@ import type { Step } from './path.ts';
 import { lowBetween, split } from './rebalancing.ts';
 
 /**
- * The maximum length of such a tight separator key. It is limited because any change below a page rewrites the page.
+ * The maximum length of a separator key next to a huge element. Separators are stored in inner pages, which are
+ * rewritten at every change below them, so long ones would slow down writes.
  */
 const CLOSE_BYTES_MAX = 256;
 

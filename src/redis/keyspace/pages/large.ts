@@ -5,9 +5,10 @@
  *
  *     times (if fields can expire):   u32 rows of the index │ f64 when the first field expires │ f64 when the hash does
  *
- * The type and the form are those of a record (`../record.ts`), but the lowest bit of the form is set. The elements are
- * on pages (`tree.ts`), laid out as their type says. Each change increments the version, so WATCH and reads at a
- * replica need to check only this record.
+ * `type` and `form` (a byte of flags) are the same as in a small collection's record (`../record.ts`), but the lowest
+ * bit of `form` is set. The elements are in a B+ tree (`tree.ts`), laid out as their type says. Some types have a
+ * second tree, the index, for another order such as by expiry time. Each change increments the version, so WATCH and
+ * reads at a replica need to check only this header.
  */
 import { hasTimes, HEAD_BYTES, isOutgrown, isTable, markTable, putHead } from '../record.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -87,8 +88,8 @@ export function largeIn(record: Buffer, pages: Pages): Large {
   const rows = hasTimes(record) ? record.readUInt32BE(ROWS_AT) : size;
   const index =
     form.index && indexRoot !== undefined ? new Tree(pages, form.index, indexRoot, rows) : undefined;
-  // Only an index tree can have grown so tall that its height overflowed (`open-pages.ts`). In other trees, keys begin
-  // with a checksum, so separators are short and the tree stays shallow.
+  // An earlier version let a tree's height overflow its byte (`open-pages.ts`). Only an index tree can be affected: in
+  // other trees, keys begin with a checksum, so separators are short and the tree stays shallow.
   index?.checkHeight();
   return {
     type,
@@ -112,7 +113,7 @@ export const listedOf = (large: Large): Visited => large.type.pages.listedOf?.(l
 export const arrivalsOf = ({ type, index }: Large): Tree | undefined =>
   type.keepsArrivals === undefined ? undefined : index;
 
-/** Moves a record to pages. Nothing is written before it is saved. */
+/** Converts a collection from a single record to B+ tree pages. Nothing is written until `save`. */
 export function planted(type: TypeDescriptor, record: Packed, pages: Pages, hasIndex = true): Large {
   const { elements, index } = type.pages;
   return {

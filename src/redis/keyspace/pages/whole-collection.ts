@@ -15,7 +15,7 @@ import { pagedStringIn } from '../../types/string/paged-string.ts';
 import { isPagedString } from '../../types/string/paged-type.ts';
 
 /**
- * Encodes a range of a large collection as a record; by default all of it.
+ * Encodes a range of a large collection, by default all of it, in the single-record format of small collections.
  * @throws Refusal if the elements are too large for a reply.
  */
 export function asRecord(large: Large, from = 0, to = large.elements.size): Buffer {

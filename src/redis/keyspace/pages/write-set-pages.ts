@@ -1,4 +1,7 @@
-/** Reads and writes pages through a write set. Each page is stored under a key that no client can name. */
+/**
+ * Reads and writes the B+ tree pages of large collections through a write set (a command's uncommitted changes). Each
+ * page is stored under a key that no client can name.
+ */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { ABANDONED, type Key, keyElsewhere, nameOf, PAGES } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';

@@ -120,12 +120,15 @@ export function tailCallMethodCode(object: Code, found: Code | undefined, args: 
 const FUNCTION_BYTES = 140;
 
 /**
- * The stack depth, about a hundred calls, beyond which calls run in `deep-calls.ts`. The rest of the stack is left for
- * built-in functions.
+ * The JavaScript stack depth, about a hundred Lua calls, beyond which calls keep their frames on the heap instead
+ * (`deep-calls.ts`). The rest of the stack is left for built-in functions.
  */
 const DIRECT_LEVELS_MAX = 1_000;
 
-/** An empty array that frames share as their `saved`. Only flattened functions (`flattener.ts`) need their own. */
+/**
+ * An empty array that frames share as their `saved` (intermediate results). Only functions that are compiled to a flat
+ * list of instructions (`flattener.ts`) need their own.
+ */
 const NOTHING_SAVED: Result[] = [];
 
 export function functionCode(body: Body, captures: readonly Capture[]): Code {

@@ -76,7 +76,10 @@ export class Backpressure {
     return this.#pace.admits();
   }
 
-  /** Whether a throttled client has too many unread replies. The threshold is the least that can cause a stall. */
+  /**
+   * Whether a throttled client has too many unread replies: half the output limit, which is the least that can keep a
+   * connection stalled.
+   */
   isHoarding(isStranger: boolean, outputBytes: number): boolean {
     return this.#isThrottled(isStranger) && outputBytes >= this.#deps.limits.outputPauseBytes / 2;
   }

@@ -87,7 +87,7 @@ export class Aggregated {
       budget.spendTime(list.weight - weight + result.values.length * ELEMENT_BYTES);
       if (budget.settle()) yield;
     }
-    // Release the reply's memory now, because a cursor's account stays open after the reply is sent.
+    // Stop counting the reply towards the query's memory limit, since a cursor keeps the query alive after the reply.
     memory.release(Math.max(0, memory.bytes - bytesBefore));
     return this.#enveloped(list, from, to);
   }

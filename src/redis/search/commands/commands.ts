@@ -1,4 +1,7 @@
-/** Dispatches each FT.* command (listed in `../rows.ts`) to its handler, or resumes the command's paused job. */
+/**
+ * Dispatches each FT.* command (listed in `../rows.ts`) to its handler. A long query runs as a job that pauses between
+ * time slices; if the command has such a paused job, the job is resumed instead.
+ */
 import { invariant } from '../../../common/invariant.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { argument } from '../../keyspace/data.ts';

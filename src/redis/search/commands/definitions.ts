@@ -21,10 +21,13 @@ import { searchError } from '../errors.ts';
 import { type Call, type SearchCommand, wordAt } from './call.ts';
 import { checkAccess, indexNamed, indexOfAlias, mayAccess, targetOf } from './target.ts';
 
-/** `SearchState.created` is cleared at this size, because a write that is rolled back leaks its name there. */
+/**
+ * The size at which `SearchState.created` (the names of indexes whose definitions are not committed yet) is cleared. A
+ * definition that is rolled back would otherwise leave its name there for ever.
+ */
 const CREATED_MAX = 1_024;
 
-/** This error is preallocated, because LangGraph sends FT.CREATE before each write. */
+/** This error is preallocated because it is frequent: the LangGraph library sends FT.CREATE before each write. */
 const EXISTS = searchError('Index already exists');
 
 const ALL_KEYS = { prefixes: [''] };
@@ -75,7 +78,8 @@ export const ftAliasUpdate: SearchCommand = (call) => {
   const alias = wordAt(call, 1);
   const target = indexNamed(call, wordAt(call, 2));
   if (target === undefined) throw searchError('Unknown index name (or name is an alias itself)');
-  // Also check access to an index with the same name as the alias: once it is dropped, its users reach the alias.
+  // Also check access to an index with the same name as the alias. Once that index is dropped, queries for its name go
+  // to the alias's target.
   for (const { definition } of [
     target,
     indexOfAlias(call, alias) ?? target,

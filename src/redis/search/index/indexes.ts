@@ -4,6 +4,10 @@
  *
  *     a commit ─► `mark`, `define` ─► `work`, a slice in each tick ─► `catchUp`, before each search
  *
+ * A commit only marks keys as stale (`mark`), or changes a definition (`define`). Stale keys are indexed in the
+ * background (`work`), and at the latest before a search (`catchUp`). An index that fails or does not fit in memory is
+ * *unloaded*: it loses its contents, and refuses searches until it is rebuilt.
+ *
  * One table scan (a pass) builds all unbuilt indexes. Only a storage error may stop the slave or fail a write. Any
  * other error would recur on the same data, and so would stop every replica.
  */
@@ -53,8 +57,9 @@ const FAILED = new Refusal(new Failure("ERR the index failed with an internal er
 const FULL_SHARE = 0.9;
 
 /**
- * An evicted index is rebuilt at once if the rebuild may free the fraction `ofIndex` of its memory. If the saving also
- * reaches the fraction `ofLimit` of the memory limit, the index is evicted in preference to larger indexes.
+ * An evicted index may hold garbage from changed or deleted documents. If the garbage exceeds the fraction `ofIndex` of
+ * the index, the index is rebuilt at once. If the garbage also reaches the fraction `ofLimit` of the memory limit, the
+ * index is evicted in preference to larger indexes.
  */
 const RECLAIMED_SHARE_MIN = { ofIndex: 0.25, ofLimit: 0.02 };
 
@@ -201,7 +206,7 @@ export class Indexes {
     let owed = isPaced ? Math.min(index.newMarks, PACED_MARKS_MAX) : 0;
     const finishesKeys = owed > 0;
     index.newMarks = 0;
-    // Index one key more than `owed`, so that the backlog shrinks.
+    // `owed` counts the keys marked stale since the last call. Index one key more, so that the backlog shrinks.
     while (!isDone() && (owed >= 0 || !isLate())) {
       noteProgress();
       index.work(this.#source.committed);
@@ -239,7 +244,10 @@ export class Indexes {
     for (const index of indexes) this.#check(index);
   }
 
-  /** If an index is still stemming the most recently scanned key, advances that work and returns true. */
+  /**
+   * Stemming a long text takes several calls. If an index is still stemming the most recently scanned document,
+   * advances that work and returns true.
+   */
   #goesOnStemming({ covering, filling }: Pass): boolean {
     const index = covering.find((one) => filling.get(one)?.isStemming === true);
     if (index === undefined) return false;

@@ -5,7 +5,8 @@
  *
  *     live rows ─► hide the rows of changed and expired keys ─► add provisional rows for those keys' current values
  *
- * The first two stages run in the constructor. The last stage can pause, as can the query that follows.
+ * A row is the index's entry for one document. A provisional row is visible only in snapshots that add it. The first
+ * two stages run in the constructor. The last stage can pause, as can the query that follows.
  */
 import { databaseOf, type Key, nameOf } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
@@ -35,7 +36,10 @@ export class Moment {
   /** The keys that need provisional rows. */
   readonly #pending: Key[] = [];
 
-  /** `contents` must be up to date. Each expiry on which the snapshot relies is recorded in the write set (H1). */
+  /**
+   * `contents` must be up to date. The expiry time of each document that is treated as expired is recorded in the write
+   * set. The reply then waits until that time is committed, so that a failover cannot bring the document back (H1).
+   */
   constructor(contents: Contents, writeSet: WriteSet, changed: Changed) {
     this.contents = contents;
     this.#view = writeSet;

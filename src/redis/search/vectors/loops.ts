@@ -16,7 +16,7 @@ export const ALIGNMENT = 32;
  */
 export type Loop<Query> = (query: Query, page: Uint8Array, places: Uint32Array, results: Int32Array) => void;
 
-/** The bytes of the page are signed. */
+/** Computes the query's dot product with each vector. The page's bytes are read as signed 8-bit components. */
 export const dotProducts: Loop<Int16Array> = (query, page, places, results) => {
   const codes = new Int8Array(page.buffer, page.byteOffset, page.length);
   places.forEach((place, index) => {

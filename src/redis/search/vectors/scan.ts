@@ -14,7 +14,7 @@ import type { Threshold } from './threshold.ts';
 
 export interface ScanTask {
   readonly codes: Codes;
-  /** The row of each vector of the index. */
+  /** The row (document number) to which each vector of the index belongs. */
   readonly rows: Uint32Array;
   readonly target: Float64Array;
   readonly memory: MemoryAccount;
@@ -43,7 +43,8 @@ export function* scan(
     const page = codes.pageOf(id);
     const places = placesOf(ids, at, codes.vectorsPerPage, room);
     if (probe?.centre !== page.centre) probe = new Probe(rotated, square, page.centre, codes);
-    // The first page's vectors are not mean-centred, so their sign bits may be uninformative.
+    // A scan by `bits` compares only the signs of the components. That is unreliable for the first page, whose vectors
+    // are not mean-centred, so that page is always scanned by `bytes`.
     if (by === 'bytes' || id < codes.vectorsPerPage) probe.boundByBytes(page, places, bounds);
     else probe.estimateByBits(page, places, bounds);
     candidates.add(ids.subarray(at, at + places.length), bounds);

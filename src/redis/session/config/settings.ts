@@ -99,7 +99,7 @@ export class Settings {
   readonly #kept = new Map<string, string>();
   /** The names of the settings that clients set before a CONFIG REWRITE, perhaps before a restart of all servers. */
   readonly #rewritten = new Set<string>();
-  /** Values set at other servers, which this one can apply only after `takeOver`. */
+  /** Values set at other servers, which this server can apply only once `takeOver` has registered their handlers. */
   readonly #postponed = new Map<string, string>();
   readonly #followers: ((tuning: Tuning) => void)[] = [];
 
@@ -109,7 +109,7 @@ export class Settings {
     this.tuning = this.#tuningNow();
   }
 
-  /** Calls `follower` with the current tuning, and again whenever a setting may have changed. */
+  /** Calls `follower` with the parsed settings (the tuning) now, and again whenever a setting may have changed. */
   follow(follower: (tuning: Tuning) => void): void {
     this.#followers.push(follower);
     follower(this.tuning);
@@ -268,7 +268,8 @@ export class Settings {
   }
 
   #tuningNow(): Tuning {
-    // Programs other than `piazza-server` accept only values that are meant to change nothing.
+    // Only `piazza-server` counts a value as set by a client. The other programs accept a setting such as
+    // `min-replicas-to-write` only for compatibility, with a value that must change nothing.
     const isSet = (name: string): boolean =>
       this.#live !== undefined && (this.#kept.has(name) || this.#rewritten.has(name));
     return tuningOf((name) => this.shownOf(name), isSet);

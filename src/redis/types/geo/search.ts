@@ -75,7 +75,10 @@ function cellsCovering(shape: Shape): readonly Cell[] {
 /** In metres. */
 const HALF_EQUATOR = 20_037_726.37;
 
-/** A depth at which a cell is wider than the radius. Near the poles, cells are narrow. */
+/**
+ * The geohash precision (depth) at which a cell is wider than the radius. Cells are narrower near the poles, so the
+ * precision is lowered there.
+ */
 function depthFor({ radius, centre }: Shape): number {
   if (radius === 0) return DEPTH_MAX;
   const doublings = Math.ceil(Math.log2(HALF_EQUATOR / radius));

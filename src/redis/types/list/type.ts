@@ -1,4 +1,4 @@
-/** How a list is stored: its values from left to right, both in a record and on pages. */
+/** How a list is stored: its values from left to right, in a single record if it is small, else in B+ tree pages. */
 import { TEXTS } from '../../keyspace/record.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import { batchesOf } from '../restore-commands.ts';

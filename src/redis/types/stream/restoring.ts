@@ -1,6 +1,6 @@
 /**
- * `XRESTORE key row value …`: adds rows (`layout.ts`) to a stream. `piazza-client` uses it for streams that are too
- * large for RESTORE.
+ * `XRESTORE key row value …`: adds rows to a stream. Rows are the key-value pairs in which a stream's entries, groups
+ * and consumers are stored (`layout.ts`). `piazza-client` uses the command for streams that are too large for RESTORE.
  *
  * Redis's own commands would take a write for each entry. They also cannot make the id of a deleted entry pending once
  * later entries exist, and in a dump the entries come before the pending ids.
@@ -65,7 +65,10 @@ const areFields = ({ length }: readonly Buffer[]): boolean => length > 0 && leng
 const isDelivery = ({ deliveredAt, turn }: Delivery): boolean =>
   turn === undefined ? Number.isSafeInteger(deliveredAt) : isTurn(turn);
 
-/** The valid shape of each kind of row. Clients do not send `owned` rows, which are derived from `pending` rows. */
+/**
+ * The valid shape of each kind of row. Clients do not send `owned` rows (the index of pending ids by consumer), which
+ * are derived from `pending` rows.
+ */
 const SHAPES: Readonly<Record<number, Shape>> = {
   [ROW.head]: {
     names: 0,
@@ -90,7 +93,10 @@ const SHAPES: Readonly<Record<number, Shape>> = {
   [ROW.entry]: { names: 0, hasId: true, isValue: (value) => areFields(decodeFields(value)) },
 };
 
-/** Validates a row about producers. Clients do not send `order` rows, which are derived from `message` rows. */
+/**
+ * Validates a row of the deduplication state of idempotent producers. Clients do not send `order` rows (the index of a
+ * producer's messages by entry id), which are derived from `message` rows.
+ */
 function isSoundOfProducers(row: StreamRow, has: (key: Buffer) => boolean): boolean {
   const [key, value] = row;
   if (key.equals(SETTINGS_KEY)) return value.length === SETTINGS_BYTES && areInBounds(decodeSettings(value));

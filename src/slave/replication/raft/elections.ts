@@ -88,7 +88,7 @@ function standsFrom(replica: Replica, host: Host): Instant {
     replicas.findIndex(({ slave }) => slave === self.slave),
   );
   const chance = hash32(`${partition} ${fenced} ${self.slave}`) / 2 ** 32;
-  // A sick member lets all others try first (U4).
+  // A member with a health problem, such as a slow disk, lets all others stand first (U4).
   const turn = host.isSick ? place + configuration.members.length : place;
   return after(quiet, (turn + chance) * STAGGER_SHARE * leaseMs);
 }
@@ -127,8 +127,8 @@ const replacedBy = ({ standing: { replaced }, configuration }: Replica): Replace
   replaced?.epoch === configuration.epoch && !replaced.isOver ? replaced : undefined;
 
 /**
- * Makes the new member list final. This must be durable before the owner opens, so that it cannot go back to the old
- * list after a restart.
+ * Makes the new member list final. This must be durable before the owner serves clients, so that it cannot go back to
+ * the old list after a restart.
  */
 export function keepList(replica: Replica, host: Host, then: (host: Host) => void): void {
   const replaced = replacedBy(replica);

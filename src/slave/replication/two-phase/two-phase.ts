@@ -7,6 +7,8 @@
  *           ◄── held durably ──
  *           ── committed ─────► every follower       at once, so that the followers seldom need to ask
  *
+ * The second phase is the default protocol, `successor`: a write is committed once all members hold it durably.
+ *
  * A vote need not be durable, because only the log entry commits a member to a write. A member that has crashed is
  * resynced before it accepts new entries.
  */
@@ -16,7 +18,7 @@ import type { Host, Replica, ReplicationProtocol } from '../replica.ts';
 import { successor } from '../successor.ts';
 import { remindVoters, voting } from './voting.ts';
 
-/** The owner is the first to know what is committed. */
+/** For a strong read, a follower asks the owner what is committed, since the owner knows that first. */
 const strongReads = new ReadsAnywhere(({ members }) => members[0]?.slave);
 
 function commitHeld(replica: Replica, host: Host): void {

@@ -12,15 +12,18 @@
  *                                                           gives what is intact (`salvage.ts`); or OK
  *     PIAZZA SNAPSHOT CLOSE partition name                  OK
  *
- * For a backup of all slaves at one instant (`pause.ts`), these commands come between OPEN and the first READ:
+ * For a backup of all slaves at one instant, writes are paused briefly (`pause.ts`). FILL checkpoints the tables in
+ * advance, HOLD pauses the writes, and TAKE takes the snapshot and resumes them. These commands come between OPEN and
+ * the first READ:
  *
  *     PIAZZA SNAPSHOT FILL partition name                   FILLED: a pause would be short; WAIT; or GONE
  *     PIAZZA SNAPSHOT HOLD partition name                   HELD: no write is answered from now on; or why not
  *     PIAZZA SNAPSHOT TAKE partition name                   TAKEN: the pause was held until now, and is over; or why not
  *
  * The partition is the first argument, since the gateway routes by it. Replies on a link are ordered, so only HOLD may
- * wait for the disk; the other commands reply WAIT, and the reader retries. GONE means that this slave does not own the
- * partition, or that the snapshot has ended. The reader then opens a new snapshot.
+ * wait for the disk; the other commands reply WAIT, and the reader retries. AGAIN means that the page is only partly
+ * built, and the reader must retry at once. GONE means that this slave does not own the partition, or that the snapshot
+ * has ended. The reader then opens a new snapshot.
  *
  * The snapshot contains every write acknowledged before OPEN arrived: once ownership is confirmed, those writes are in
  * this slave's log, and the snapshot waits until the table is checkpointed to the end of that log. A later change of
@@ -55,7 +58,7 @@ import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';
 import { backupPageOf } from './backup-page.ts';
 
-/** Enough snapshots for the dumps of three machines and one backup. */
+/** The maximum number of open snapshots: enough for three servers that each save an RDB file, plus one backup. */
 const SNAPSHOTS_MAX = 4;
 /**
  * A snapshot's maximum lifetime. It cannot be replaced mid-partition, so it must outlast a slow read of the largest
@@ -225,7 +228,7 @@ export class Snapshots {
     const replicas = Array.from(parts.values(), ({ replica }) => replica);
     // A partition that was handed over since OPEN could still be read here, but its writes cannot be paused.
     if (parts.size < size || !replicas.every(isOpen)) return GONE;
-    // The pause is of use only with leases, so they are renewed before it begins.
+    // A paused snapshot is valid only while this slave holds its ownership leases, so renew them before the pause.
     this.#host.tellUse(now);
     return isReady && replicas.every((replica) => isAuthority(replica, now)) ? FILLED : WAIT;
   }
@@ -364,7 +367,10 @@ export class Snapshots {
     return backupPageOf({ store, id: part.table.id, check: undefined, databases, ...asked }, from);
   }
 
-  /** The reply of a damaged slave. After GONE, the reader starts over at the next owner, or salvages. */
+  /**
+   * The reply of a slave with damaged data. After GONE, the reader starts over at the next owner, or sends SALVAGE to
+   * read what is still intact here.
+   */
   #refusalOf(parts: readonly Part[], maySalvage = false): Reply {
     const { state } = this.#host;
     const last = parts.find(({ replica }) => !isReplaceable(state, replica));

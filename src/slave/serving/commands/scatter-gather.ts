@@ -40,7 +40,10 @@ interface Looking extends ScatterGatherDeps {
   answer(reply: Reply): void;
 }
 
-/** KEYS is refused after this many restarts, since moves, flushes or swaps might never let it finish. */
+/**
+ * KEYS restarts if a partition changes owner, or a flush or SWAPDB runs, while it waits for the disk. It is refused
+ * after this many restarts, since it might never finish.
+ */
 const RESTARTS_MAX = 8;
 
 const restless = fault(

@@ -10,7 +10,10 @@ import { EarlierLayout } from './earlier-layout.ts';
 import { JobThread } from './job-thread.ts';
 import { LmdbEnvironment, type MapLimit } from './lmdb-environment.ts';
 
-/** `program` is what the threads run (`job-worker.ts`). Without it, `check` must not allow a deferred check. */
+/**
+ * `program` is the script of the worker threads (`job-worker.ts`). Without it there are no threads, so `check` must not
+ * defer the file's integrity check to the background.
+ */
 export function openLmdb(
   dir: string,
   program: URL | undefined,

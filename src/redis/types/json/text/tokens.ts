@@ -34,7 +34,9 @@ function linesIn(text: Buffer): number {
   return lines;
 }
 
-/** Strings are copied in runs of this many bytes, with a call of `noteProgress` between runs. */
+/**
+ * Strings are copied in runs of this many bytes. Progress is reported between runs, so the server does not look hung.
+ */
 const RUN_BYTES = 1 << 16;
 
 export class Tokens {
