@@ -36,8 +36,8 @@ export class BaseReader {
   get usableAt(): number | undefined {
     const { tracks } = this.#follower;
     if (!this.isRead || tracks.some(({ seq }, at) => seq < (this.highest[at] ?? 0))) return undefined;
-    // Wait for a log reply from after the last part. Only that would reveal that a lost partition was reset to empty
-    // (forfeited) in between.
+    // Wait until each partition's log is archived past the time of the last part. An operator may have reset a lost
+    // partition to empty while its parts were read, and only reading its log reveals that.
     if (tracks.some(({ complete }) => complete < this.#readAt)) return undefined;
     return tracks.reduce((latest, { time }) => Math.max(latest, time), this.#readAt);
   }

@@ -1,6 +1,7 @@
 /**
- * Works out which times an archive can restore, and from which objects. It uses only the objects' names, and does not
- * check that they are intact.
+ * Works out which points in time an archive can restore, and from which objects. An archive is a bucket with base
+ * backups (full copies, in numbered parts) and log segments (the later writes). Each segment names its predecessor, or
+ * parent. Only the objects' names are used here, and their contents are not checked.
  */
 import { NO_PARENT, type Segment, SegmentTree } from './segment-tree.ts';
 
@@ -34,8 +35,8 @@ export interface Usable extends Interval {
 }
 
 /**
- * The normal maximum gap between a segment's `complete` time and its `cutAt` time. The gap is larger only while a
- * partition is unavailable.
+ * The normal maximum gap between the time up to which a segment has all writes (`complete`) and the time at which it
+ * was closed (`cutAt`). The gap is larger only while a partition is unavailable.
  */
 const LAG_MS_MAX = 2_000;
 

@@ -41,7 +41,10 @@ class Table {
   aheadMs: number;
   /** The stamp of the latest entry, by the partition's clock. */
   stamp = 0;
-  /** The stamp of the entry at `position`, if it was replayed; and a time at which that entry existed. */
+  /**
+   * `lastStamp` is the timestamp of the log entry at `position`, if that entry was replayed. `time` is a time by which
+   * the entry had been written.
+   */
   lastStamp: number | undefined;
   time: number;
   /** Whether the log has passed the target time. */
@@ -204,7 +207,10 @@ export class Replay {
   }
 }
 
-/** Logs can diverge after a forced quorum, for example, which rolls a log back. */
+/**
+ * The error for conflicting archived logs. They can arise when an operator forces a cluster to continue without its
+ * majority, which may roll a log back.
+ */
 const diverged = (partition: number): ArchiveError =>
   new ArchiveError(`two archivers have different logs of partition ${partition}`);
 

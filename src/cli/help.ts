@@ -22,7 +22,8 @@ const ENTRY = /^ {2}piazza-client +(\S+).*\n(?:(?! {2}piazza-client).+\n)*/gm;
 export const groupedByTask = (help: string): string =>
   help.replace(SECTION, (section, list: string) => {
     const entries = new Map(Array.from(list.matchAll(ENTRY), ([entry, name = '']) => [name, entry]));
-    // In a narrow terminal, yargs breaks the names too.
+    // In a narrow terminal, yargs wraps long command names such as this one. They cannot be matched then, so the list
+    // stays ungrouped.
     if (!entries.has('keyrange-read')) return section;
     const others = [...entries.keys()].filter((name) => TASKS.every(([, names]) => !names.includes(name)));
     return [...TASKS, [OTHER, others] as const]

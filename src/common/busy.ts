@@ -4,7 +4,10 @@
  */
 import { after, type Instant, later, sooner } from './time.ts';
 
-/** The maximum extension of a deadline. It covers the longest script, including attempts that are rolled back (L11). */
+/**
+ * The maximum extension of a deadline. It covers the longest script, which is interrupted and restarted several times,
+ * each time with a higher time limit (L11).
+ */
 export const BUSY_WAIT_MS_MAX = 120_000;
 
 /** The default of `busy-reply-threshold`, as in Redis. */

@@ -54,8 +54,9 @@ export interface MaxmemoryEdit extends MaxmemoryChange {
 }
 
 /**
- * A server's startup options as the cluster last accounted for them: they were already applied, or CONFIG REWRITE wrote
- * them. Restarting with these same options does not override the cluster's current values.
+ * The `maxmemory` options of a server's config that the cluster already knows, because it has applied them, or CONFIG
+ * REWRITE wrote them. At a restart, only options that differ from these count as an operator's edit, and override the
+ * cluster's current values.
  */
 export interface SettledOptions {
   readonly options: Maxmemory;

@@ -2,6 +2,10 @@
  * The progress of a "move": a live migration of data from or to another Redis server. This state is stored in the
  * cluster's metadata log, and is sent to all servers together with the ACL users.
  *
+ * Below, stages are in lower case, and the subcommands of `PIAZZA MOVE` in capitals. An inbound move verifies that the
+ * cluster is empty (`checking`), and then copies data (`in`). The copied keys are deleted if it starts over
+ * (`emptying`) or is aborted (`giving-up`). An outbound move only blocks clients' writes (`out`).
+ *
  *            BEGIN             OPEN        END
  *     none ────────► checking ──────► in ──────► ended ◄────── out ◄──────── none
  *                       │       ANEW │ ▲ OPEN             END        FENCE

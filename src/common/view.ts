@@ -42,14 +42,14 @@ export interface Configuration {
 }
 
 /**
- * More elections than a partition will ever have. Where members elect their owner, a forfeit raises the epoch to a
- * multiple of this.
+ * More elections than a partition will ever have. With Raft, each election raises the epoch. So a reset of a lost
+ * partition jumps to the next multiple of this number, above any epoch that its old members can have reached.
  */
 export const ELECTIONS_MAX = 2 ** 32;
 
 /**
- * When an operator forces a quorum, the epoch jumps to a multiple of `step` that is at least `first`. Epochs never get
- * that high otherwise (J13).
+ * After losing a majority of the journal's replicas, an operator can force the rest to continue (a "forced quorum").
+ * The epoch then jumps to a multiple of `step` that is at least `first`. Epochs never get that high otherwise (J13).
  */
 const FORCED = { first: 2 ** 44, step: 2 ** 16, stepsMin: 16, secondsMax: 2 ** 32 - 2 ** 20 };
 

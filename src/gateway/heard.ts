@@ -30,7 +30,8 @@ const K = 0x4b;
 const isOk = (raw: Buffer): boolean => raw.length === 5 && raw[0] === PLUS && raw[1] === O && raw[2] === K;
 
 /**
- * Records that a write is answered, and will not be resent. Call this before resending the lane's `returned` commands.
+ * Records that a write is answered, and will not be resent. Its lane (the partition's command queue) may have earlier
+ * writes that await a retry, in `returned`. Call this before they are resent, so that they are not acknowledged too.
  */
 export function noteHeard(state: State, { lane, number }: Forward, raw: Buffer, now: Instant): void {
   if (lane === undefined || number <= 0) return;

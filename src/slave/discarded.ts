@@ -1,6 +1,7 @@
 /**
- * The owner deletes, in batches, the keys of a database that FLUSHDB has discarded (`redis/keyspace/database-map.ts`).
- * The database map records what is left to do, so a later owner can continue.
+ * FLUSHDB of a large database only swaps it with an empty one, and marks the old one as *discarded* in the partition's
+ * database map (`redis/keyspace/database-map.ts`). Here the partition's owner deletes the discarded keys, in batches.
+ * The map is replicated, so a later owner can continue.
  *
  * Invariant: a database stays marked as discarded until a pass finds no committed key in it. No key is added to it
  * (W11).
@@ -26,7 +27,8 @@ export function clearDiscarded(state: State, batch: WriteBatch, replica: Replica
   const clearing = clearingOf(role, database);
   const pendingEntry = batch.pendingEntry(replica);
   const writeSet = new WriteSet(pendingEntry.readView);
-  // If `databases` was raised so far that clients can select the discarded database, they may have written to it.
+  // A discarded database has a number too high for SELECT. If the `databases` setting was since raised above it,
+  // clients may have written new keys there, so nothing is deleted.
   const isSelectable = writeSet.databaseMap.selected(database) < (writeSet.databases ?? 0);
   const part = isSelectable ? NOTHING : nextPart(state, replica, clearing, records);
   if (part === undefined) return false;
@@ -44,7 +46,7 @@ function clearingOf(role: Owner, database: number): Clearing {
 
 function deletePart(writeSet: WriteSet, clearing: Clearing, part: SnapshotPart): void {
   const { databaseMap } = writeSet;
-  // Delete expired keys too, even during an inbound move, which otherwise keeps them.
+  // This flag makes `delete` remove expired keys too, which are otherwise kept during a live migration from Redis.
   writeSet.isFromSource = true;
   for (const { key } of part.records) writeSet.delete(databaseMap.nameFor(key));
   clearing.after = part.next;

@@ -13,13 +13,19 @@ export interface Limits {
   readonly stepBytes: number;
   /** The size at which no more log entries are merged into one message to a peer. */
   readonly messageBytes: number;
-  /** The most bytes of entries in one `level` or `fetched` message. The rest follows in further messages. */
+  /**
+   * The most bytes of log entries in one message that brings a lagging replica up to date (the kinds `level` and
+   * `fetched`). The rest follows in further messages.
+   */
   readonly catchUpBytes: number;
   /** The maximum log bytes in flight to a learner, or to a `raft` replica. A single entry may be larger. */
   readonly streamBytes: number;
   /** The maximum log bytes that replicas have not acknowledged yet. Beyond that, clients wait. */
   readonly unsettledBytes: number;
-  /** When a learner (a replica being built) is at most this many entries behind, new writes are held back. */
+  /**
+   * When a learner (a replica being built) is at most this many entries behind, new writes are held back briefly, so
+   * that it can catch up completely.
+   */
   readonly nearlyCaughtUpEntries: number;
   /**
    * While this many keys await the next checkpoint of a large store, commits stall, and a learner pauses its catch-up
@@ -39,7 +45,10 @@ export interface Limits {
   readonly smallStoreBytes: number;
   /** How much of an obsolete table one transaction deletes. A checkpoint waits for at most one such transaction. */
   readonly clearingSlice: { readonly keys: number; readonly bytes: number };
-  /** The number of small records, or of KiB, that one slice of the scrub reads: a millisecond or two of work. */
+  /**
+   * How much the scrub (the background integrity check) reads at a time, in small records or in KiB: a millisecond or
+   * two of work.
+   */
   readonly scrubRecords: number;
   /**
    * A slave with a damaged store makes no checkpoints. It stops accepting log entries once this many bytes have piled
@@ -54,7 +63,7 @@ export interface Limits {
    */
   readonly answer: { readonly wholeElements: number; readonly elements: number; readonly bytes: number };
   /**
-   * A search slice ends after `sliceSteps` steps, or when its time is up. An index with less than `garbageBytes` of
+   * Searches run in time slices, each of at most `sliceSteps` steps. A search index with less than `garbageBytes` of
    * garbage is not compacted.
    */
   readonly search: { readonly sliceSteps: number; readonly garbageBytes: number };

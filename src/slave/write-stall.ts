@@ -17,8 +17,8 @@ import { BEHIND_BYTES } from './tables/commit-watch.ts';
 const PAGE_BYTES = 4_096;
 
 /**
- * This many bytes may be written alongside a checkpoint of any size. Otherwise one 128 MiB value would stall all
- * writers until it is stored.
+ * While one large checkpoint runs, this many bytes of other writes are still let through. Otherwise one 128 MiB value
+ * would stall all writers until it is stored.
  */
 const LITTLE_BYTES = 4 << 20;
 
@@ -60,8 +60,9 @@ function isLittleWaiting(state: State): boolean {
 }
 
 /**
- * The bytes that the disk is assumed to write before a stall ends (`commit-watch.ts`), or 0 if checkpoints keep up.
- * This also applies to commits that run alongside a large checkpoint, since they share the disk with it.
+ * An estimate of the bytes that the disk must write before checkpoints have caught up, or 0 if they keep up. The
+ * detector of hung disks (`commit-watch.ts`) gives WAL commits extra time for these bytes. Even a commit that is not
+ * stalled needs that time, since it shares the disk with the checkpoint.
  */
 export function stallBytesOf(state: State): number {
   if (!areCheckpointsBehind(state)) return 0;

@@ -41,7 +41,8 @@ export async function writeTables(onlooker: Onlooker, sink: Sink, dumped: Tables
   const records = tables.reduce((sum, { count }) => sum + count, 0);
   try {
     for (const [index, table] of tables.entries()) {
-      // Each table is read over all slots, so its own slot range need not be known.
+      // Each table holds one partition. Reading it as "partition 0 of 1" covers all slots, so its actual slot range
+      // need not be known.
       const words = pagesIn(store, table, index);
       for await (const page of pagesOf({ words, index: 0, partitions: 1, name: Buffer.alloc(0) })) {
         await ('catalog' in page ? output.addCatalog(page.catalog) : output.add(page));

@@ -1,7 +1,8 @@
 /**
- * Detects divergence after a forced quorum (J13). When a majority of the metadata log's voters is lost, an operator can
- * force the rest to continue, and they then skip a range of epochs. The abandoned voters may meanwhile have continued
- * their own copy of the log, which shows in its use of a skipped epoch.
+ * Detects a split brain after a forced quorum (J13). When a majority of the metadata log's replicas (voters) is lost,
+ * an operator can force the rest to continue. These then jump far ahead in their epochs, the version numbers of
+ * partitions' replica lists. The abandoned voters may in fact still be running, and counting on from the old epoch. So
+ * a log that contains a skipped epoch has diverged.
  */
 
 /** A range of skipped epochs, exclusive at both ends. The abandoned voters may have used them. */

@@ -112,8 +112,8 @@ export class Voter {
   #waiting: (() => void)[] = [];
 
   /**
-   * `before` is the state to assume if none is stored, because the journal was not replicated so far, or does not
-   * exist.
+   * `before` is the initial state for a directory that has no voter state yet: either it has no journal, or its journal
+   * has never been replicated.
    */
   constructor(store: StoreId, disk: OrderedStore, before: Partial<VoterState> = {}) {
     this.store = store;

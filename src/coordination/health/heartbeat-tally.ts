@@ -9,7 +9,9 @@
  *    ──────────────┼──────────────────────┼───●────────────●──────────────►
  *       heard      │       silent         │     (beats)    socket-read ──► dead
  *
- * The rules are in `failure-detector.ts`. What happens after a death is up to the planner.
+ * First a tick emits the effect `read-socket-first`. The caller then passes in the waiting heartbeats, followed by the
+ * input `socket-read`, and only then are slaves judged. A heartbeat is valid if it is new, and shows that neither the
+ * slave's main loop nor its disk is stuck (`failure-detector.ts`). What happens after a death is up to the planner.
  *
  * Enrolling counts as a heartbeat in the current window. So when the server starts and enrols all slaves in the
  * journal, each gets one more full window before it can be declared dead. The exception is a slave already known to be
@@ -283,8 +285,8 @@ function onRefused({ pulses }: State, slave: SlaveId): readonly Effect[] {
 
 function onTick(state: State, now: Instant): readonly Effect[] {
   const { config, readingSince } = state;
-  // Only a tick that is late for the end of a window restarts the window. If every late tick did, a server that often
-  // stalls briefly would never detect a dead slave.
+  // A very late tick means that this server was paused, so the window restarts. Lateness is measured from the window's
+  // end: if every late tick counted, a server that often stalls briefly would never detect a dead slave.
   if (hasSlept(readingSince ?? windowEnd(state), now, config)) {
     // The silence may be our own fault: heartbeats may still wait in the socket, or were lost because its buffer was
     // full.

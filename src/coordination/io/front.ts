@@ -1,6 +1,7 @@
 /**
- * The client-facing part of a coordination server: its gateway, which routes by the current view. The view comes from
- * this server's coordinator, or from the leader if this server is a standby.
+ * The client-facing part of a coordination server: its gateway, a proxy that routes commands by the cluster map (the
+ * *view*). The view comes from this server's *coordinator* (the state machine that manages the cluster), or from the
+ * leader if this server is a standby. The *observer* answers admin commands, such as requests for the status.
  *
  *     PIAZZA …, ACL SETUSER … ─┬─ this server leads ─► observer, coordinator
  *                              └─ another one does ──► sent there, and answered from there
@@ -237,8 +238,8 @@ export class Front {
   }
 
   /**
-   * Applies a change, given as JSON, that a slave passes on. Cluster clients send the same change to every slave, and
-   * expect each to succeed.
+   * Applies a change of function libraries or `maxmemory` that a slave forwards as JSON. Cluster clients send the same
+   * FUNCTION command to every slave, so a repeat must succeed, too.
    */
   async changeForSlave({ kind, change, by }: SlaveOrder): Promise<Refusal> {
     const order = orderForwardedRequestIn([Buffer.from(kind.toUpperCase()), Buffer.from(change)]);

@@ -8,6 +8,9 @@
  *     upgrade   see `upgrade.ts`
  *     transfer  see `transfer.ts`
  *
+ * "Durable" means that the change is committed to the cluster's metadata log (journal). A partition is lost if no live
+ * slave has its data; a forfeit restarts it empty, with a new list of replicas (its configuration).
+ *
  * The reply says only whether the command was accepted. The work continues in the background, and shows in the status.
  */
 import { loadAfter } from '../../common/dump-load.ts';
@@ -55,7 +58,8 @@ export function onGateway(
 
 function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }): void {
   if (order.kind === 'archived' && order.report !== undefined) return onReport(state, request, order.report);
-  // A server may request a stage of dump loading that the cluster has already passed. Such a request gets no event.
+  // While an RDB file is loaded at startup, servers send `dump` commands to advance the load to its next stage. A
+  // request for a stage that has already passed is left out of the event log.
   const isVoid = order.kind === 'dump' && loadAfter(state.users.dump, order.change) === undefined;
   if (by !== undefined && !isVoid) note(state, 'ordered', phrase`${named(by)}: ${textOf(order)}`);
   if ('change' in order) return orderSetting(state, request, order);
@@ -196,8 +200,9 @@ function forget(state: State, slave: SlaveId): Phrase | undefined {
 }
 
 /**
- * Stops waiting for a dead slave that is still a member. This is allowed only if each of its partitions has a live
- * member, and the failover waits only for the dead slave (F11).
+ * Handles `forget` for a dead slave that is still listed as a replica of some partitions: their failovers stop waiting
+ * for it. This is allowed only if each of those partitions has a live replica, and its failover waits only for the dead
+ * slave (F11).
  */
 function giveUp(state: State, record: SlaveRecord): Phrase | undefined {
   const { id: slave, isGivenUp = false } = record;
@@ -211,7 +216,8 @@ function giveUp(state: State, record: SlaveRecord): Phrase | undefined {
   const lost = its.filter((partition) => state.lost.has(partition)).length;
   if (lost > 0)
     return phrase`${named(slave)} may hold the last replica of ${partitionsPhrase(lost)}: start it again, or forfeit what is lost first`;
-  // With `raft` there are no fences: a dead member stays in the configuration until it is replaced (R16).
+  // With `raft`, the replicas run failovers themselves, so none is pending here. A dead replica stays listed until it
+  // is replaced (R16).
   const isFailingOver = (partition: Partition): boolean =>
     !traitsOf(state).isSelfGoverned && state.fences.get(partition)?.hold === undefined;
   if (its.some(isFailingOver))
@@ -232,8 +238,8 @@ export function forgetGivenUp(state: State): void {
 }
 
 /**
- * Gives up data that no slave can bring back. Old members may be alive but cut off, so the operator must have stopped
- * them (N5).
+ * Restarts lost partitions empty, giving up their data. Their former replicas may only be cut off, and would not learn
+ * of this, so the operator must have stopped them (N5).
  */
 function forfeitLost(state: State, partitions: readonly Partition[]): Phrase | undefined {
   // If a new configuration is on its way to the journal, the partition is no longer lost.

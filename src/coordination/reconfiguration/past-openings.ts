@@ -1,5 +1,7 @@
 /**
- * Records the state of a partition's log whenever an owner took over, to detect a second (diverged) history (N6).
+ * Records where a partition's log ended whenever an owner (primary) took over, to detect diverged histories (N6). They
+ * arise when machines are restored from disk snapshots. Below, replica A is restored together with the cluster's
+ * metadata log (journal), while replica B is away and keeps the later writes.
  *
  *     ── epoch 5 ──┬── epoch 6 ──── epoch 8 ──►                             the first history, which only B still has
  *                  └─ A is rolled back ──────── epoch 6 ──── epoch 9 ──►    the second, which the journal knows
@@ -11,8 +13,8 @@
  * `past-owners.ts` replaces the second rule there.
  *
  * Both histories may use the same epochs and sequence numbers, and the second may grow longer. But the second began
- * with a shorter log, so the first history's entries conflict with the second's first opening. That opening is kept,
- * because it either follows a restart or is missed by the member that has the first history.
+ * with a shorter log, so B's later entries conflict with the first opening after the rollback. To preserve that
+ * opening, pruning spares the openings that follow a restart, and the first one that each absent replica missed.
  */
 import type { Epoch, StoreId } from '../../common/ids.ts';
 import type { HeldPartition, LogEnd, Opening, StampedEntry } from '../../common/message/control.ts';
@@ -71,8 +73,9 @@ export function withOpening(
     if (start !== undefined) starts[store] = start;
   }
   const followsStart = members.some(({ store }) => starts[store] !== known[store]);
-  // An opening with a shorter or older log detects more diverged entries. So after a rollback, the new opening lists
-  // the absent stores again.
+  // An absent store is normally listed only in the first opening that it missed, to be checked against it on return.
+  // But after a rollback the new opening has a shorter or older log, which is a stricter check, so it lists the store
+  // too.
   const convictsAsMuch = (one: PastOpening): boolean =>
     one.endSeq <= endSeq && (one.endEpoch ?? 0) <= (endEpoch ?? epoch);
   const missing = new Set(missedIn(earlier.filter(convictsAsMuch)));
@@ -89,11 +92,12 @@ const missedIn = (openings: readonly PastOpening[]): readonly StoreId[] =>
   openings.flatMap(({ missedBy = [] }) => missedBy);
 
 /**
- * The openings that remain valid when a fence starts from the configuration `before`, with a log that ends at `best`.
+ * The openings that remain valid in a failover (fence). `before` is the old list of replicas, and `best` is the end of
+ * the most advanced log among them.
  *
- * Members of `before` no longer count as absent: they may have been added back as new replicas, which records no
- * opening. Openings that contradict `best` are dropped, since that whole log is now committed (F4), even a tail that an
- * earlier fence cut off and a snapshot brought back.
+ * The replicas in `before` are removed from `missedBy`: an absent store may have been added back as a new replica,
+ * which records no opening. Openings that contradict `best` are dropped, since the failover commits that whole log
+ * (F4). That includes entries which an earlier failover discarded, and a restored snapshot brought back.
  */
 export function openingsInForce(
   { elections = [], starts }: PastOpenings,

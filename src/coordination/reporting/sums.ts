@@ -1,4 +1,4 @@
-/** The state of `summary.ts`: events that are counted together and not reported yet. */
+/** The state of `summary.ts`, which collects similar events of many partitions, and reports them as a single event. */
 import type { SlaveId } from '../../common/ids.ts';
 import type { Instant } from '../../common/time.ts';
 

@@ -74,8 +74,8 @@ export const fullTextOf = (declared: DeclaredUsers): string =>
   (declared.kind === 'set' ? declared.words : fullLinesOf(declared)).join('\n');
 
 /**
- * Whether a config file has changed only in ACL rules that have no effect. The users stay the same, but the new text
- * must be recorded for ACL LOAD.
+ * Whether a config file has changed only in redundant ACL rules, such as `+get` after `+@all`. The users stay the same,
+ * but the new text must be recorded for ACL LOAD.
  */
 const isReworded = (before: Declarers, after: Declarers): boolean =>
   after.configurations.some(({ digest, declared }) => {
@@ -177,9 +177,9 @@ function retiredAfter(
 }
 
 /**
- * The names of the users that count as defined by config files. If some servers declare full ACL lines and others only
- * a password, no name but `default` is added to the list. `default` is added because those lines may have restricted
- * its rights.
+ * The names of the users that count as defined by config files, and so are deleted when their lines are removed. If
+ * some servers declare full ACL lines and others only a password (`requirepass`), the only name added is `default`,
+ * because those lines may have restricted its rights.
  */
 function namedAfter(all: Users, declarers: Declarers): readonly string[] {
   const kinds = new Set(declarers.configurations.map(({ declared }) => declared.kind));

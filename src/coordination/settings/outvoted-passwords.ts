@@ -1,7 +1,9 @@
 /**
- * Finds passwords to ignore because only a minority of servers has saved them. A server that missed a CONFIG REWRITE
- * writes the users that are in force when it returns. Its config file may then have a newer password than the other
- * files, which must not be mistaken for a password rotation (S4).
+ * Finds passwords to ignore because they were saved to the config files of only a minority of servers (S4).
+ *
+ * Each server reports ("declares") the ACL users of its config file. If the files have different passwords for a user,
+ * that normally means a rotation, and all are valid. But a server that was down during a CONFIG REWRITE rewrites its
+ * file when it returns, and so may be the only one to save a password that was set in between. That is no rotation.
  *
  * Invariant: a password is outvoted only while most servers declare another valid password for its user, so nobody is
  * locked out.

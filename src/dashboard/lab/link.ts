@@ -1,9 +1,10 @@
 /**
- * Encodes a whole simulation run of the laboratory in a URL, and decodes it.
+ * Encodes a run of the dashboard's cluster simulator (the "laboratory") in a URL, and decodes it.
  *
  *     lab#seed=7&replication=chain&slaves=5&do=crash.2@5000,write.0@5400&at=5600
  *
- * `faults` turns on the seed's random faults, and `find` jumps to the first failure of a correctness check.
+ * `do` lists the user's actions, each as `kind.slave@time`, and `at` is the time to show. `faults` turns on the seed's
+ * random faults, and `find` jumps to the first failure of a correctness check.
  */
 import type { Deed, Setup } from './messages.ts';
 

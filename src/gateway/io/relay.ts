@@ -1,6 +1,6 @@
 /**
- * The fallback for pub/sub while some server does not support the mesh (`redis/pubsub/pubsub.ts`): coordination servers
- * relay the messages.
+ * Relays pub/sub messages through the gateways during a rolling upgrade, while some server is too old for the mesh of
+ * direct server-to-server links (`redis/pubsub/pubsub.ts`). Below, s1 and s2 are slaves.
  *
  *     a client of s1 ── PUBLISH ──► s1 ── relay ──► each gateway's clients
  *                                             └───► s2 ──► its clients …      only by the gateway that leads
@@ -40,7 +40,7 @@ export class Relay {
 
   constructor(secret: ClusterSecret | undefined, events: RelayEvents) {
     this.#events = events;
-    // Without SPARE, slaves would assume that this gateway does not support the mesh.
+    // The word SPARE tells the slave that this gateway supports the mesh, and opens the relay link only as a fallback.
     this.#slaves = new SlaveConnections(['PIAZZA', 'RELAY', 'SPARE'], secret, {
       opened: (slave) => {
         this.#waiting.set(slave, 0);

@@ -1,4 +1,7 @@
-/** What a server passes to its router to make a blocked client wait at the owner, and how the results come back. */
+/**
+ * A blocking command, such as BLPOP, waits at the slave that owns its keys. These types describe such a wait from the
+ * side of the client's server, and how its result comes back.
+ */
 import type { CommandSpec } from '../commands/registry.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import { decodeReply } from '../protocol/scanner.ts';

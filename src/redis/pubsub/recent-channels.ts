@@ -1,6 +1,7 @@
 /**
- * The channels on which this server has published, each with the sequence number of its last message. A peer that
- * reconnects is told on which channels it missed messages, so that it disconnects only those subscribers.
+ * The channels on which this server has published, each with the sequence number of its last message. When another
+ * server (a peer) regains its link to this one, it is told on which channels it missed messages. It then disconnects
+ * only its subscribers to those channels, which is how they learn of the loss.
  */
 import { type Item, itemOf } from './frames.ts';
 
@@ -31,7 +32,10 @@ export class RecentChannels {
     this.#forgotten = number;
   }
 
-  /** The `missed` items for a peer that has received no message above this number. */
+  /**
+   * The notices that tell a peer on which channels it missed messages, given the number of the last message that it
+   * received.
+   */
   missedAfter(number: number): readonly Item[] {
     if (this.#forgotten > number) return [itemOf('missed', '', 'all')];
     return Object.entries(this.#last).flatMap(([kind, channels]) =>

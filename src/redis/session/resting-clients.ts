@@ -69,7 +69,8 @@ export class RestingClients {
     const hasRested = this.#waiting.size > 0 || this.#rest.leftMs > 0;
     this.#portion = hasRested ? PORTION : Math.min(2 * this.#portion, this.#backlog.size);
     this.#due = new Set(takeInTurn(this.#waiting));
-    // Release at least one from the backlog, or clients that wait repeatedly would starve it.
+    // Release at least one client from the backlog. Otherwise the clients in `#waiting` could fill every portion, and
+    // starve it.
     const end = Math.max(this.#portion, this.#due.size + 1);
     for (const client of this.#backlog) {
       if (this.#due.size >= end) break;

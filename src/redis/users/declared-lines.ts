@@ -1,8 +1,9 @@
 /**
  * The user definitions from a server's ACL file or `redis.conf`, as it reports them to the leader (protocol, S4).
  *
- * A leader of any version treats different `lines` as an edited file, and then discards the changes made at run time.
- * So an unchanged file must give the same `lines` in every version.
+ * When a server's `lines` change, the leader assumes that its file was edited, and discards the changes made at run
+ * time. So an upgrade must not change the `lines` of an unchanged file. Earlier versions drop redundant rules, such as
+ * `+get` after `+@all`, so `lines` omits them too, and `fullLines` has the complete text.
  */
 import type { DeclaredLines } from '../../common/message/servers.ts';
 

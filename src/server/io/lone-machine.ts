@@ -1,7 +1,7 @@
 /**
- * Guards the step from a single server to a cluster. Until the existing server is restarted with `--servers`, the new
- * servers cannot reach its coordination port. If a new server came first in `--servers`, it would meanwhile bootstrap a
- * second, empty cluster (J12).
+ * Prevents a second cluster from forming when an operator adds machines to a standalone server. The first server in
+ * `--servers` bootstraps a cluster if it finds none, and it cannot find the existing server until that is restarted
+ * with `--servers`. So a new machine that is listed first would start a second, empty cluster (J12).
  */
 import { existsSync } from 'node:fs';
 

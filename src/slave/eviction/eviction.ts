@@ -5,9 +5,12 @@
  *                                                                      ├─► more can go, but not in this step: it is parked
  *                                                                      └─► nothing can go: OOM, if it needs space
  *
- * An eviction is a deletion in the log like any other, so no replica chooses for itself, and no failover brings the key back.
- * The pages of an evicted collection, and the keys of a discarded database, are deleted before the next victim is
- * chosen. Otherwise live keys would be evicted to make up for them. Low disk space causes no eviction.
+ * *Victims* are the keys that the policy chooses to evict. *Abandoned pages* are the remains of large collections that
+ * were deleted or evicted. These pages, and the remaining keys of flushed databases, are deleted before the next victim
+ * is chosen, or live keys would be evicted in their place. A *parked* write waits for the next tick.
+ *
+ * An eviction is a deletion in the log like any other, so no replica chooses for itself, and no failover brings the key
+ * back. Low disk space causes no eviction.
  *
  * Invariant: a write that needs space begins only while usage is within the share plus `Share.backlogSizeBytes`.
  */
@@ -111,7 +114,7 @@ export class Eviction {
 
   #findWritable(): ReadonlySet<Tally> {
     const { host } = this.#state;
-    // Deleting a key needs leases, like any write.
+    // Count eviction as activity, so that the owner keeps renewing the leases that every write needs.
     this.#state.usedAt = host.now;
     const isWritable = ({ replica }: Tally): boolean =>
       isAuthority(replica, host.now) && !isHeldBack(replica) && !isFull(replica, host);

@@ -11,7 +11,10 @@ import { after, NEVER } from '../../common/time.ts';
 import { type View, isSymmetric } from '../../common/view.ts';
 import type { State } from '../state.ts';
 
-/** How long to wait for a leadership transfer: far longer than it takes, but less than the request timeout. */
+/**
+ * How long to wait for another slave to take over this slave's partitions when its disk is nearly full: far longer than
+ * that takes, but less than the request timeout.
+ */
 const TRANSFER_MS = 2_000;
 
 /** Handles a change between low and sufficient disk space, and has it reported at once. */

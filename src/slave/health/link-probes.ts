@@ -1,5 +1,5 @@
 /**
- * The round trips of probes on one link, and how much they are delayed.
+ * Estimates the network delay on the link to another slave, from the round-trip times of pings (probes).
  *
  * Delay is measured relative to the link's fastest round trip, so distance does not count. The worst of three signs is
  * used:
@@ -79,7 +79,10 @@ export class LinkProbes {
     return Math.max(meanMs, LOSS_SHARE * (lossMs - fastestMs));
   }
 
-  /** The round-trip times, longest first. Probes that have waited for the same packet count once. */
+  /**
+   * The round-trip times, longest first. One lost TCP packet delays all probes behind it, so probes that were answered
+   * at nearly the same time count once.
+   */
   get #waitsMs(): readonly number[] {
     const isOwnWait = ({ ms, endedAt }: RoundTrip, place: number): boolean => {
       const before = this.#roundTrips[place - 1];

@@ -5,8 +5,11 @@
  *     asker   ping, sent at 0 ───►                      relies on it until T, less the drift
  *     giver                       ◄─── pong, given at g  keeps it until g + T
  *
- * The giver honours a lease for longer than the asker relies on it, however slow the network is. `ack` and `position`
- * messages also grant leases, so an owner that is writing never needs to ping (P3).
+ * A configuration is a partition's list of replicas (members), and its epoch is its version. A replica is *fenced* when
+ * it has been told to reject its current epoch, as in a failover.
+ *
+ * The giver honours a lease for longer than the asker relies on it, however slow the network is. Replies to replication
+ * messages (`ack`, `position`) also grant leases, so an owner that is writing never needs to ping (P3).
  *
  * Invariants
  *   1. A lease counts only for the epoch under which it was given (P2). A new configuration makes all leases held void.
@@ -41,7 +44,7 @@ export function give(replica: Replica, to: SlaveId, host: Host): boolean {
   return true;
 }
 
-/** The `echo` of an acknowledgement that grants no lease. */
+/** An acknowledgement grants a lease by echoing the request's send time. This value of `echo` grants none. */
 export const NO_ECHO = -1;
 
 /** Renews a member's lease, unless that member is an unhealthy owner that should be replaced. */

@@ -1,9 +1,11 @@
 /**
- * Crash recovery: reads a slave's hard state, its tables and its write-ahead log back from its stores.
+ * Crash recovery: reads back a slave's tables, its write-ahead log, and each replica's *hard state* (its epoch and list
+ * of members).
  *
  * Everything is verified before use (I5): records against their table's count and digest, and log entries against their
- * predecessors. Nothing is served yet: an owner waits for a new epoch (F5), a follower for a probe, and a learner (a
- * replica being built) to learn whether it has become a member. Only a learner without any stored data is wiped.
+ * predecessors. Nothing is served yet: an owner waits for a new epoch (F5), a follower for its owner to contact it, and
+ * a learner (a replica being built) to learn whether it has become a member. Only a learner without any stored data is
+ * wiped.
  */
 import type { Partition } from '../../common/ids.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';

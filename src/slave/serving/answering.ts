@@ -1,4 +1,6 @@
-/** A request that was evaluated is answered when everything that it has seen is committed (protocol, W1). */
+/**
+ * Holds back the reply to a command until all data that the command has read or written is committed (protocol, W1).
+ */
 import { hasLostReplica, isShort, type Host, type Replica, type Waiting } from '../replication/replica.ts';
 import type { State } from '../state.ts';
 

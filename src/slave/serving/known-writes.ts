@@ -18,7 +18,7 @@ const tooManyWriters = fault(
 export function judge(dedupTable: DedupTable, { once, own }: Request, now: Stamp): Verdict {
   const verdict = once === undefined ? NEW : dedupTable.judge(once);
   if (own === undefined) return verdict;
-  // A long answer is kept only in the client's dedup entry.
+  // If both the gateway and the client numbered the write, a long reply is cached only under the client's number.
   if (verdict.kind === 'done' && verdict.answer === LOST) return knownOr(verdict, dedupTable.judge(own.once));
   if (verdict.kind !== 'new') return verdict;
   const ownVerdict = judgeOwn(dedupTable, own, now);

@@ -52,8 +52,8 @@ export class LocalClients implements LocalSlave {
   serves(isFollowerEnough: boolean): boolean {
     const { host } = this.#parts;
     const replica = host.state.replicas[ONLY];
-    // An elected owner may be deposed at any time. Only the gateway's numbered writes can then be retried safely, so
-    // direct calls are not used.
+    // With Raft, the owner may be deposed at any time, and its writes must then be retried. That is safe only with the
+    // sequence numbers that writes get on the gateway's links, so direct calls are not used.
     if (replica === undefined || host.state.host.protocol.elections !== undefined) return false;
     const now = host.now();
     return isAuthority(replica, now) || (isFollowerEnough && mayReadHere(host.state, ONLY, now));

@@ -164,7 +164,10 @@ export class PartitionReadView implements ReadView {
     return stored;
   }
 
-  /** The value that a patch of this key would apply to. Undefined if replicas might have to read it from disk. */
+  /**
+   * The key's current value, against which a small change can be logged as a patch (a diff). Undefined if replicas
+   * might have to read that value from disk to apply the patch.
+   */
   baseOf(key: Key): Buffer | undefined {
     const { prepared, table } = this.#replica;
     const { host } = this.#state;
@@ -204,7 +207,8 @@ export class PartitionReadView implements ReadView {
         noteProgress();
         if (isHidden(key) || keys.includes(key)) noted.set(key, stored);
       }
-    // Ignore the store while it still holds an earlier table's records.
+    // After a flush or a wipe, the store may still hold obsolete records under this table's id. It is ignored until
+    // they are deleted.
     const store = isFlushed || table.hasLeftovers ? undefined : this.#state.host.tables.snapshot();
     const ahead = new PageReadAhead(this.#state.host.tables);
     const { now, aheadMs, random, encodingLimits } = this;

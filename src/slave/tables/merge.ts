@@ -1,6 +1,7 @@
 /**
- * Merges the rows of a frozen memtable into a table's records, in slot order, and writes the new checkpoint record
- * (sum).
+ * Performs a checkpoint: merges a frozen memtable's writes (*rows*) into the table's stored key-value pairs
+ * (*records*), in slot order. It also updates the table's *sum*, a summary that includes the count and digest of all
+ * records.
  *
  *     read: what each row replaces, and so the differences ─► write: all changes, as one transaction
  *
@@ -33,7 +34,9 @@ export interface Plan {
   /** The totals before the merge, or undefined if totals are not stored. */
   readonly totals: Totals | undefined;
   readonly dedupEntries: Uint8Array;
-  /** The changes to long dedup entries. A missing value deletes the key. */
+  /**
+   * The changes to long entries of the dedup table, which recognizes retried writes. A missing value deletes the key.
+   */
   readonly others: readonly { readonly key: Uint8Array; readonly value: Uint8Array | undefined }[];
   /** See `packed-rows.ts`. */
   readonly packs: readonly Uint8Array[];
@@ -99,7 +102,10 @@ export class Merge implements Work {
   readonly #order: Float64Array;
   /** The expiry time of the record that each row replaces, or `NOT_STORED`. */
   readonly #replaced: Float64Array;
-  /** The records of long keys, by row. They grow by the rest of the key's name, so they need their own buffers. */
+  /**
+   * The finished records of long keys, by row. The part of a name that does not fit in a store key is added to the
+   * record, which then needs a larger buffer of its own.
+   */
   readonly #long = new Map<number, Buffer>();
   #read = 0;
 

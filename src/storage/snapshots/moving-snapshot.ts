@@ -128,8 +128,8 @@ export class MovingSnapshot implements LongSnapshot {
     const next = this.#next;
     if (next === undefined) return;
     this.#next = undefined;
-    // A backlog above the limit is never reset: once a commit was skipped, the snapshot must not move to a later
-    // version.
+    // Above the backlog limit, `follow` ignores commits, so their keys get no before-images. The snapshot must never
+    // move past such a commit, so the counter then stays above the limit for good.
     if (this.#backlogBytes <= this.#source.limits.imageBacklogBytesMax) this.#backlogBytes = 0;
     let unused = next.view;
     try {

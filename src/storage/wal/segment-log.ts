@@ -1,6 +1,8 @@
 /**
- * The write-ahead log on disk, as a chain of segments. Each segment begins with a *head*, which repeats all live
- * records except the append-only *log records* (`records.ts`).
+ * A key-value store's write-ahead log, as a chain of segment files. The store has two kinds of records (`records.ts`).
+ * *Log records* hold a slave's replication log: they are appended in key order, and deleted oldest first. All other
+ * records are small, and are repeated in the *head* with which each segment begins. So an old segment is needed only
+ * for its log records.
  *
  *      append ─► the last segment ─► it is full: a new one begins, in a file that is free
  *      flush ──► all of that is on disk ─► files with only deleted log records are freed
@@ -33,7 +35,7 @@ import { encodeHead, endOf, type Head, type Linked, type RecoveredStore } from '
 export interface SegmentLogOptions {
   readonly platform: Platform;
   readonly limits: StorageLimits;
-  /** The first letter of the keys of the log, if there is one (`records.ts`). */
+  /** The first letter of the keys of log records, or undefined if the store has no such records (`records.ts`). */
   readonly letter: string | undefined;
   /** Whether to preallocate two segments, which is enough for a store without log records. */
   readonly isReserved: boolean;
@@ -51,7 +53,8 @@ interface Live {
   /** Whether this segment's head only repeats data that earlier segments also hold. */
   readonly isOnward: boolean;
   /**
-   * The end of the log's key range as of this segment. The segment is not needed once the log is trimmed up to there.
+   * The upper bound of the keys of this segment's log records. The segment is not needed once all log records up to
+   * there are deleted.
    */
   logEnd: string;
   /** How many bytes of the segment have been written, and how many are on disk. */
@@ -104,7 +107,7 @@ export class SegmentLog {
   #sequence = 0;
   #applied = 0;
   #flushed: FlushMark = { sequence: 0, number: 0 };
-  /** Whether the mark of the last flush has been written into a commit. */
+  /** Whether the last flush mark, which says how far the log is durable, has also been written into a commit. */
   #isFlushNoted = true;
   #young: Young[] = [];
   /** The bytes found after the flush mark at startup, which may not be durable. */

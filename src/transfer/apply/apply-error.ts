@@ -1,4 +1,6 @@
-/** Why a spool cannot be applied any further, in one line for the operator. */
+/**
+ * The error that stops a live migration from replaying the source's data. Its message is one line, for the operator.
+ */
 import { quoted } from '../../common/text/quoted.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { keysOf } from '../../redis/commands/check.ts';

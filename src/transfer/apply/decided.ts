@@ -1,6 +1,7 @@
 /**
- * Strips conditions from replicated commands. A source replicates only what it has executed, but some commands keep
- * their conditional options. Piazza need not support these, and must not evaluate them differently.
+ * Strips conditions, such as the IFEQ of SET, from the commands that a source Redis replicates during a live migration.
+ * The source replicates a command only if its condition held. So Piazza need not support the condition, and must not
+ * evaluate it again, perhaps with another result.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { isWord } from '../../redis/commands/parse/word.ts';
@@ -43,7 +44,10 @@ export function decided(name: string, args: Args): Args {
   }
 }
 
-/** Whether the trim uses `~`. A source replicates `~` as `=` with the result of its own trim, but keeps LIMIT. */
+/**
+ * Whether the trim is approximate (`~`). A source normally replicates such a trim as an exact one (`=`), but keeps its
+ * LIMIT. LIMIT is valid only with `~`, and so must be removed from an exact trim.
+ */
 function isApproximate(args: Args): boolean {
   for (const [at] of optionsIn(args, 2, OF_STREAMS)) if (hasSign(args, at, '~')) return true;
   return false;

@@ -1,7 +1,9 @@
 /**
- * Reads a replication stream into the partitions' queues. Every byte counts for the offset, even in skipped commands.
+ * Parses the replication stream of a source Redis during a live migration, and queues each command for its partition.
+ * Every byte counts for the replication offset, even in skipped commands.
  *
- * A command that cannot be applied, or would have another result here, makes its keys stale instead (`stale-keys.ts`).
+ * A command that cannot be applied, or would have another result here, is skipped. Its keys become *stale*, which means
+ * that they are copied from the source again (`stale-keys.ts`).
  *
  * Invariant: where a command ends depends only on the bytes after the resume point, not on how they are chunked.
  */
@@ -46,7 +48,10 @@ export interface StreamDeps {
   readonly queues: PartitionQueues;
   readonly stale: StaleKeys;
   readonly isSkipped: IsSkipped;
-  /** Undefined if the search indexes come from another source. */
+  /**
+   * Which search indexes to leave out. Undefined to ignore all index commands: every master of a Redis Cluster has the
+   * same indexes, so they are taken from only one.
+   */
   readonly isIndexSkipped: IsSkipped | undefined;
   readonly canSwap: boolean;
   /** Called for each command that Piazza refuses, and whose keys are copied instead. */
@@ -272,8 +277,9 @@ export class StreamReader {
   }
 
   /**
-   * Ends the current command or transaction, or pauses for its FUNCTION commands. Applied offsets only pass FUNCTION
-   * commands that have run, so if any offset is past them, an earlier run has executed them.
+   * Ends the current command or transaction, or first pauses so that the caller runs its FUNCTION commands. If any
+   * partition has already applied the stream beyond this point, they were run before the migration was resumed, and are
+   * not repeated.
    */
   #endOrWait(): Pause | undefined {
     this.#isWaiting =

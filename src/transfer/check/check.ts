@@ -1,5 +1,5 @@
 /**
- * Checks a move before it begins, without writing to either side.
+ * Checks a live migration from Redis (a "move") before it begins, without writing to either side.
  *
  * Hosted services forbid some commands. Whatever could not be checked is reported, but does not block the move.
  */
@@ -32,7 +32,10 @@ export type CheckedSource = Pick<Server, 'name' | 'ask' | 'demand' | 'info'>;
 export interface CheckOptions {
   readonly sources: readonly CheckedSource[];
   readonly skip: readonly string[];
-  /** Free space on the spool's disk. Undefined if there is no spool, or the space is unknown. */
+  /**
+   * Free disk space for the spool, the directory that buffers the source's dump and replication stream. Undefined if
+   * there is no spool, or the space is unknown.
+   */
   readonly spoolFreeBytes: number | undefined;
 }
 

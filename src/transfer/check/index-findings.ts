@@ -1,4 +1,4 @@
-/** Findings about the search indexes of one source. */
+/** Checks, before a live migration, whether Piazza can take over the search indexes of a source Redis. */
 import { isUnread } from '../../redis/rdb/indexes/catalog-item.ts';
 import { obstacleIn, withoutSkipped } from '../indexes/fitness.ts';
 import { listIn, textIn } from '../indexes/info-reader.ts';

@@ -146,8 +146,8 @@ export class MoveApi {
   }
 
   /**
-   * Deletes what an inbound move has copied, and lets clients write again. A forgotten id can be looked up with
-   * `state`.
+   * Deletes what an inbound move has copied, and lets clients write again. A caller that no longer knows the move's id
+   * can get it from `state`.
    */
   async giveUp(id: string): Promise<void> {
     const { stage } = await this.#order({ step: 'giveup', id });
@@ -188,8 +188,9 @@ export class MoveApi {
   }
 
   /**
-   * Like `apply`, for idempotent commands whose sender tracks no applied offsets. Random offsets are used internally,
-   * so that a late attempt cannot overwrite later writes. A partition may have one such call in flight.
+   * Like `apply`, for idempotent commands whose sender tracks no applied offsets. Each call sets the offset to a random
+   * number. A delayed duplicate of an earlier call then no longer matches the offset, and cannot overwrite later
+   * writes. A partition may have one such call in flight.
    */
   async write(
     batch: Pick<Batch, 'id' | 'partition' | 'commands'> & Partial<Pick<Batch, 'source'>>,
@@ -224,7 +225,10 @@ export class MoveApi {
     return isList(libraries) && libraries.length > 0;
   }
 
-  /** Call before `beginAnew` or `giveUp`. Does nothing once either has begun. */
+  /**
+   * Deletes the function libraries that the move has copied. Call it before `beginAnew` or `giveUp`; it does nothing
+   * once either has begun.
+   */
   async deleteFunctions(id: string): Promise<void> {
     const last = await this.state();
     if (last?.id === id && last.stage === 'in') await this.changeFunctions(id, ['FLUSH']);

@@ -1,4 +1,7 @@
-/** Writes records as lines. The parts of a value are joined into one line, unless that would take too much memory. */
+/**
+ * Writes the keys of an export as NDJSON lines. A large value arrives in parts, which are joined into one line unless
+ * that would take too much memory.
+ */
 import { invariant } from '../../common/invariant.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import { PART_BYTES_MAX, VALUE_BYTES_MAX, withSpare } from '../../redis/commands/limits.ts';

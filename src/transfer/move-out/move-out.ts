@@ -1,5 +1,7 @@
 /**
- * Runs a move out of this cluster, or resumes one that an earlier process began.
+ * Runs a live migration ("move") from this cluster to a Redis or another Piazza, or resumes an interrupted one. The
+ * move keeps its state in a local directory. It ends with the *cut-over*: this cluster is *fenced*, so that it refuses
+ * writes, the last changes are copied, and the target takes over.
  *
  * Invariant: once the move is cut over, it writes nothing more to the target. A Piazza target enforces this itself.
  * With a Redis target, the flag `isCutOver` in the move's directory enforces it, so saving that flag is the commit.
@@ -109,8 +111,8 @@ export class MoveOut {
   }
 
   /**
-   * Insists on the same source and target: only the first run checks that the target is empty, and every run deletes
-   * the keys there that the source lacks.
+   * Resumes a move, but only with the same source and target. Every run deletes the target's keys that the source
+   * lacks, and only the first run checks that the target is empty. So another address could destroy data.
    */
   async #resume(to: Access): Promise<void> {
     const directory = this.#directory;

@@ -1,5 +1,5 @@
 /**
- * The progress of a move, and the status line that shows it.
+ * The progress of a live migration (a "move"), and the status line that shows it.
  *
  *     copying  [##########··········]   51%  12345 keys  about 2 min 5 s left
  */
@@ -7,8 +7,9 @@ import { durationText } from '../../common/text/amounts.ts';
 
 export interface MoveProgress {
   /**
-   * `receiving` and `checking` only occur with a dump. `waiting` means that the source cannot report changes, so all
-   * data is copied during the cut-over.
+   * `receiving` and `checking` occur only if the source sends an RDB dump. In `following`, the initial copy is done,
+   * and new changes are applied. `waiting` means that the source cannot report changes, so all data is copied during
+   * the final cut-over, while writes are stopped.
    */
   readonly phase: 'receiving' | 'checking' | 'copying' | 'following' | 'waiting';
   /** The keys done in this phase, and the estimated number at the source. */

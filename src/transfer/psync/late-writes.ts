@@ -1,5 +1,6 @@
 /**
- * Finds client writes in the replication stream of a source whose writers should be stopped.
+ * Detects clients that still write to the source Redis at the end of a live migration, when they should have been
+ * stopped. It looks for their commands in the replication stream.
  *
  * Keys and fields go on expiring, which appears in the stream as DEL, UNLINK and HDEL. So removals are counted, and
  * compared with the source's own counts of expired and evicted data.

@@ -1,5 +1,5 @@
 /**
- * Reads values in bounded memory.
+ * Reads the values of keys from a remote Redis or Piazza, in bounded memory.
  *
  *     MEMORY USAGE of each key ─► small ones: DUMP, several MiB at a time
  *                                 large ones: page by page

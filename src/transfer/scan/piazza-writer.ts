@@ -14,8 +14,9 @@ export class PiazzaWriter implements Writer {
   readonly #batches: BatchWriter<KeyCommand>;
 
   /**
-   * Sends each partition an empty batch first. This changes the offset that a batch must match, so delayed batches of
-   * an earlier writer are rejected. Concurrent writers each need their own `source`.
+   * Opens a writer, and shuts out any earlier one. A partition accepts a batch only if it names the partition's current
+   * offset for `source`. So an empty batch is sent to change each offset, after which an earlier writer's delayed
+   * batches are rejected. Concurrent writers each need their own `source`.
    */
   static async open(api: MoveApi, id: string, source = ''): Promise<PiazzaWriter> {
     const partitions = Array.from({ length: api.partitions }, (_, partition) => partition);

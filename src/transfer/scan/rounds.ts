@@ -1,6 +1,7 @@
 /**
- * Runs the rounds of a move by scan (`backlog.ts`) on one pair of connections to source and target. Not reusable after
- * an error.
+ * Copies the data of a live migration that uses SCAN instead of replication. After a full scan, each *round* copies the
+ * keys that the source has reported as changed through client tracking (`backlog.ts`). An instance uses one pair of
+ * connections to source and target, and is not reusable after an error.
  */
 import type { Key } from '../../common/ids.ts';
 import { slotOf } from '../../common/slot.ts';

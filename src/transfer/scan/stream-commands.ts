@@ -1,5 +1,5 @@
 /**
- * Builds a large stream at a Redis, which has no XRESTORE.
+ * Recreates a large stream at a target Redis with standard commands, since only Piazza has the XRESTORE command.
  *
  *     RESTORE of its groups, without entries ─► XADD for each entry ─► XSETID
  *

@@ -1,6 +1,8 @@
 /**
- * The files in which a move buffers one source: its dump, its replication stream, the names of keys to copy again
- * (stale keys), and a JSON state record. The replication link writes them, and the applier reads them.
+ * The files in which a live migration buffers one source Redis: its dump, its replication stream, the names of keys to
+ * copy again (stale keys), and a JSON state file (the record). The replication link writes them, and the applier
+ * replays them into the cluster. The *resume point* is the stream offset from which the applier continues after a
+ * restart.
  *
  * Invariants
  *   1. The record appears when the whole dump is durable, and only then does a reader get the end of the dump. So without a record,

@@ -1,5 +1,6 @@
 /**
- * The spool: the working directory of a `move-in`. Only one process has it open at a time.
+ * The spool: the directory in which `move-in`, a live migration from Redis, buffers the sources' data and keeps its
+ * state. Only one process has it open at a time.
  *
  *     move.json          the record of the move
  *     lock-…             the socket of the process that has it open

@@ -159,13 +159,14 @@ function proxyOf({ leader, ask, encryption }: Sources): Route | undefined {
   return proxyTo({
     address: { host: first.host, port: first.httpPort },
     isSecure: encryption?.certify !== undefined,
-    // A request over a closed link would never be answered.
+    // If the leader has changed, the link to the old one is closed, and a request on it would never be answered.
     ask: (words) => (leader()?.server === first.server ? ask(first, words) : Promise.resolve(GONE)),
   });
 }
 
 /**
- * The allowed Host names. They include the names by which the servers know each other, which the operator owns, too.
+ * The names that are accepted in the HTTP Host header. The coordination servers' own host names are included, since the
+ * operator controls them, too.
  */
 const namesOf = ({ httpName = [], advertise, coordination }: CoordinationConfig): readonly string[] => [
   ...httpName,

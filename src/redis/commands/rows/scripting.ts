@@ -7,8 +7,9 @@ const run: Write = (args, writeSet) => writeSet.script(args);
 const look: Read = (args, data) => data.script(args);
 
 /**
- * A script may write, and its reply may be the only copy of data that it removed. Whether it needs space is decided for
- * each command that it calls.
+ * The flags of scripts that may write. `takes`: the reply may be the only copy of data that the script removed, so it
+ * is cached for retries. `grows` is false, because the need for space is checked for each command that the script
+ * calls.
  */
 const writing = { takes: true, grows: false, shaped: true };
 

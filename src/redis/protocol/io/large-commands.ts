@@ -1,4 +1,7 @@
-/** Drives the admission of large commands (`../admission.ts`) with a timer, and tracks it for each connection. */
+/**
+ * Admission control limits the total size of the very large commands in flight, by making further ones wait
+ * (`../admission.ts`). This file adds its timer, and the state of each connection.
+ */
 import { Admission, type Applicant } from '../admission.ts';
 import { LargeReplies } from './large-replies.ts';
 import type { TickEnd, Work } from './shared.ts';
@@ -67,8 +70,8 @@ export class LargeCommand {
   }
 
   /**
-   * Notes that the connection no longer holds the command's bytes. The admission lasts until all answers now pending
-   * are written, since EXEC may be among them.
+   * Notes that the connection no longer buffers the command. Its size still counts against the limit until all pending
+   * replies are written, since one of them may belong to the EXEC that runs the command.
    */
   endBehind({ next, written }: { readonly next: number; readonly written: number }): void {
     this.#endsAt ??= next;

@@ -46,8 +46,9 @@ export class Jobs {
   }
 
   /**
-   * Stores a job under `name`. The caller learns the name only from the interim reply, which is sent only if the read
-   * passes the consistency checks (protocol, P4). So a job whose snapshot failed those checks is never resumed.
+   * Stores a job under `name`, which a later request must give to resume it. The requester is told the name only if
+   * this slave was still entitled to serve reads after the first time slice (protocol, P4). So a job whose snapshot may
+   * be stale is never resumed.
    */
   pause(job: Job, name: string, user: string | undefined): void {
     this.#paused.set(name, { job, user, pausedAt: this.#clock() });

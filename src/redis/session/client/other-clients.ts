@@ -101,9 +101,11 @@ export class OtherClients {
   }
 
   /**
-   * Wraps `finish` so that a transaction's commands are also broadcast. Call this before EXEC is answered or deferred.
-   * The reply is withheld until the other servers have answered. By then it can no longer be changed, so if a server
-   * does not answer, the connection is closed, which tells the client as much as `UNCERTAIN`.
+   * Wraps `finish`, which builds the reply to EXEC, so that the transaction's CLIENT commands and resets of statistics
+   * are also broadcast. Call this before EXEC is answered or deferred.
+   *
+   * The reply is withheld until the other servers have answered, but can no longer be turned into an error. So if a
+   * server does not answer, the connection is closed, which tells the client that the outcome is unknown.
    */
   finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish {
     if (!all.some((one) => isSpread(one) || resetQuestionOf(one) !== undefined)) return finish;

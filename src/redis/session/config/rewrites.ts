@@ -4,7 +4,8 @@
  *     REWRITE ─► this machine's file ─► a rewrite with a new version ─► every other machine, also one that returns later
  *                                                                        └─► its file, unless that was edited afterwards
  *
- * Users and `maxmemory` come from the cluster's replicated metadata (the "record").
+ * ACL users and `maxmemory` are not sent with a rewrite. Each server takes them from the *record*: a versioned copy of
+ * these settings that it receives from the cluster's leader.
  *
  * Invariants: only one file write runs at a time, and none starts before the record has been received.
  */
@@ -104,8 +105,8 @@ export class Rewrites {
   }
 
   /**
-   * Writes the latest rewrite for another machine whose client waits. The request counts as later than any edit of the
-   * file, whatever the clocks say.
+   * Writes the latest rewrite to this machine's file, at the request of the machine that is running CONFIG REWRITE.
+   * That command is still in progress, so the file is written even if its timestamp suggests a later manual edit.
    */
   follow(done: Done): void {
     this.#wait(this.#machines, done);

@@ -1,6 +1,7 @@
 /**
- * Some keyless commands in a transaction must already be in effect while the partition owner runs the commands on keys
- * (protocol, L12). Their effects are applied before the transaction is sent, and undone if it does not run.
+ * In a transaction, the commands on keys run first, at the partition's owner. The keyless commands run afterwards, at
+ * the client's server. But the keyless commands below must already be in effect while the owner runs its part
+ * (protocol, L12). So they are applied early, before the transaction is sent, and undone if it does not run.
  *
  * | command | why |
  * | --- | --- |
@@ -138,7 +139,10 @@ export class EarlyEffects {
     }
   }
 
-  /** Runs CLIENT TRACKING ON and CLIENT CACHING early, and reports the later commands on keys to tracking again. */
+  /**
+   * Runs CLIENT TRACKING ON and CLIENT CACHING early. The transaction's later commands on keys were queued under the
+   * old tracking state, so they are registered for client-side caching again.
+   */
   #track(): void {
     const { all, sources } = this.#plan;
     let next: number | undefined;
@@ -183,7 +187,8 @@ export class EarlyEffects {
   }
 
   /**
-   * Subscribes early, except to channels that the transaction publishes to first: the client must miss that message.
+   * Subscribes early. A channel is left out if a PUBLISH to it precedes the SUBSCRIBE in the transaction, because the
+   * client must not receive that message.
    */
   #subscribe(): void {
     const published = new Set<string>();

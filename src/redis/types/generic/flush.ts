@@ -1,7 +1,10 @@
 /**
- * FLUSHDB and FLUSHALL inside a transaction or a script, when one partition has all keys. They delete each key or
- * discard the database, so they take effect together with the other commands. Elsewhere they are scatter-gather
- * commands (`flush-command.ts`), and other clients are served between their requests.
+ * FLUSHDB and FLUSHALL inside a transaction or a script, when one partition has all keys. They must take effect
+ * atomically with the other commands. So they either delete each key, or *discard* the database: they swap it with an
+ * empty one, and leave its keys to a background sweep.
+ *
+ * Outside transactions and scripts, a flush is a series of requests to the partitions (`flush-command.ts`), between
+ * which other clients are served.
  */
 import { databaseOf, isHidden, type Key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -42,7 +45,8 @@ export const flushall: Write = (args, writeSet) => flush(args, writeSet, 'all');
 
 /**
  * The size limit for emptying a database key by key, which takes a few tenths of a second at worst. A larger database
- * is discarded as a whole, after which reads of database 0 lose their fast path.
+ * is discarded instead. That has a lasting cost: it remaps database numbers, so reads of database 0 lose their fast
+ * path.
  */
 const DELETED_MAX = { records: 10_000, bytes: 32 << 20 };
 
@@ -94,8 +98,8 @@ export function deleteIfFew(writeSet: WriteSet, isOfAll: boolean, limit: RangeLi
 const tellOfFlush = (writeSet: WriteSet): void => writeSet.tell(DATABASE_MAP_KEY, ['flush']);
 
 /**
- * Empties the write set's database, or all databases, without creating a new table. Returns false, and changes nothing,
- * if this cannot be done atomically.
+ * Empties the write set's database, or all databases, without replacing the partition's whole table as a plain FLUSHALL
+ * does. Returns false, and changes nothing, if this cannot be done atomically.
  */
 export const emptyBesideOthers = (writeSet: WriteSet, isOfAll: boolean): boolean =>
   deleteIfFew(writeSet, isOfAll, DELETED_MAX) || discard(writeSet, isOfAll);

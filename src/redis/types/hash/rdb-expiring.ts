@@ -1,5 +1,6 @@
 /**
- * The RDB encodings of hashes whose fields expire. Redis and Valkey cannot read each other's encodings.
+ * The RDB encodings of hashes whose fields expire, listed below by RDB type number. Redis and Valkey cannot read each
+ * other's encodings. A *record* is Piazza's own encoding of a hash, or of one part of a large hash.
  *
  *     22, 23           from release candidates of Redis 7.4: 24 and 25 without the earliest time, which counts as 1
  *     24   Redis 7.4   i64 earliest time │ count │ each: length (0, or time - earliest + 1), field, value

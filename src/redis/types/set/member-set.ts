@@ -121,8 +121,8 @@ export class MemberSet implements Elements {
   }
 
   /**
-   * Prepares for a change, and returns the encoding. If the `hashtable` encoding was only inferred from the members, it
-   * is now stored as a flag, because the change may make it impossible to infer.
+   * Returns the encoding before the set is modified. A set may count as `hashtable` only because its members are too
+   * many or too long. That is now stored as a flag, so that the set keeps the encoding when those members are removed.
    */
   #toChange(): SetEncoding {
     if (this.#encoding !== undefined) return this.#encoding;

@@ -111,7 +111,8 @@ export function inWholeNodes(stream: Stream, most: number, given: NodeLimits): n
   const gone = goneFromFirst(stream, most, limits);
   const { runs, bytes } = stream.rows.items.runsOf(firstOf(stream.entries, most + 1), READ_BYTES_MAX);
   if (bytes > READ_BYTES_MAX) return most;
-  // An entry is larger as a row than in a node. So if the rows would fit into one node, the entries do, too.
+  // An entry takes more bytes in Piazza's storage than in a Redis node. So if the stored bytes fit into one node, these
+  // entries do not fill it.
   if (gone + most < limits.entries && bytes < limits.bytes) return 0;
   let whole = 0;
   let passed = 0;

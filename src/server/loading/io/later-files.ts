@@ -47,7 +47,10 @@ export async function fingerprintOfFiles(path: string): Promise<number | undefin
 export const noteLoaded = (home: string, fingerprint: number): void =>
   writeFileSync(join(home, LOADED), `${fingerprint}`, { flush: true });
 
-/** Records the time of the stop, because copying the volume also renews the mtime of the store's files. */
+/**
+ * Records when the server stopped, as an upper bound for the store's last write. The mtimes of the store's files are
+ * not enough, because copying the volume renews them.
+ */
 export const noteStop = (home: string, log: Pick<Log, 'warn'>): Promise<void> =>
   writeFile(join(home, STOPPED), `${Date.now()}`).catch((error: unknown) =>
     log.warn(`the time of the stop is not noted: ${messageOf(error)}`),

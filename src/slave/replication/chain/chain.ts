@@ -87,7 +87,8 @@ export const chain: ReplicationProtocol = {
   onProposed: () => undefined,
 
   onStored(replica, _, host) {
-    // Until a new owner serves clients, it sends only the entries that sync the members to the most up-to-date log.
+    // A new owner first syncs all members to the most up-to-date log. Normal forwarding begins only afterwards, when it
+    // serves clients.
     if (replica.role.kind === 'follower' || isOpen(replica)) pass(replica, host);
     commitHeld(replica, host);
   },

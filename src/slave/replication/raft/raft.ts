@@ -5,8 +5,9 @@
  *           ◄── held durably ────────────────────────────  a majority is enough, whichever it is
  *           ── committed, with the next entry ──────────►
  *
- * So a slow or dead follower causes no delay, and the members replace a dead owner without the coordination server. The
- * log, its transport, and a new owner's syncing of the followers work as in the `successor` protocol.
+ * The owner is Raft's leader, and an epoch is a term. A slow or dead follower causes no delay, and the members replace
+ * a dead owner without the coordination server. The log, its transport, and a new owner's syncing of the followers are
+ * shared with the primary-backup protocol (`../successor.ts`).
  *
  * An elected owner begins its epoch with a no-op entry. It knows how far the log is committed only once a majority
  * holds that entry (R8).
@@ -107,7 +108,7 @@ export const raft: ReplicationProtocol = {
   },
 
   onTick(replica, host) {
-    // Members that are being probed are told once they are in sync.
+    // Send the commit position only to followers that are in sync. The others get it once they have caught up.
     const inSync = [...replica.peers.values()].filter(({ state }) => state === 'streaming');
     tellCommitted(replica, inSync, host);
   },

@@ -1,8 +1,8 @@
 /**
- * Decides when clients' commands are fed to the state machine. A log entry costs more than ten commands do, and
- * back-to-back entries would wait for the same disks anyway. So with one partition, writes are batched while an entry
- * is open (uncommitted). A batch also waits for clients that tend to send their next write right after a reply; such a
- * group of clients is a *wave* (`common/wave.ts`).
+ * Batches clients' commands before they are fed to the slave's state machine. Each batch of writes becomes a replicated
+ * log entry, whose overhead exceeds the cost of ten commands. So with one partition, writes are collected while the
+ * previous entry is uncommitted; a second entry would wait for the same disks anyway. A batch also waits for clients
+ * that tend to send their next write right after a reply; such a group of clients is a *wave* (`common/wave.ts`).
  *
  * Invariant: commands are fed in arrival order. A delayed command is fed when the state machine next answers, after
  * `HELD_MS_MAX`, or when its wave is complete.
@@ -22,7 +22,10 @@ type Take = () => { readonly kind: 'requests'; readonly requests: readonly Reque
 
 export interface BatchHost {
   readonly state: State;
-  /** Feeds the result of `take` to the state machine with this turn's other input or, if `isDue`, as the next step. */
+  /**
+   * Calls `take` later, and feeds the requests that it returns to the state machine: as the very next step if `isDue`,
+   * and otherwise together with the other input of this event-loop turn.
+   */
   feedSoon(take: Take, isDue?: boolean): void;
 }
 
@@ -43,7 +46,10 @@ export class Batches {
     this.#wave = options && new Wave(options, () => this.#feed(false));
   }
 
-  /** `writer` belongs to the request's client. If it is given for a write, a call of `answered` must follow. */
+  /**
+   * Adds a request to the batch. `writer` identifies the client within waves. If it is given for a write, `answered`
+   * must be called when that write is answered.
+   */
   add(request: Request, writer?: Writer): void {
     this.#gathered.push(request);
     const isWrite = writer !== undefined && request.run.kind === 'write';

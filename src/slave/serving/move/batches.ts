@@ -2,8 +2,8 @@
  * `PIAZZA APPLY`: replays a batch of commands from the source of a move (a live migration from Redis). The same write
  * advances the partition's applied offset in that source's stream.
  *
- * An applied offset is a hidden record that is written already expired. It survives while the move suspends expiry, and
- * the sweep removes it afterwards.
+ * The applied offset is stored in a hidden key whose expiry time has already passed. No key expires during a move into
+ * the cluster, so the key lasts as long as the move, and is cleaned up automatically afterwards.
  *
  * Invariants (protocol T3, T4)
  *   1. The commands are done if and only if the applied offset changes from `from` to `to`, in the same log entry.
@@ -31,8 +31,9 @@ import { clearSome } from './clearing.ts';
 const APPLY = Buffer.from('APPLY');
 
 /**
- * The move stages in which batches are accepted. An outbound move uses batches to write marker keys: once it is
- * notified of a marker, it has received all earlier changes. Its applied offsets expire at once.
+ * The move stages in which batches are accepted. A move out of this cluster (`out`) uses batches only to write marker
+ * keys: when it gets the change notification for a marker, it has received all earlier ones. Keys expire normally in
+ * that stage, so its applied offsets vanish at once.
  */
 const TAKES_BATCHES: readonly MoveStage[] = ['in', 'out'];
 

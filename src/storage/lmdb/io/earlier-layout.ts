@@ -1,11 +1,12 @@
 /**
- * The layout that versions before format 3 have written, and its migration.
+ * Migrates a data directory from the layout before format 3. That layout kept its records in an LMDB tree, with two
+ * write-ahead files. The current layout keeps them in the segment files of the write-ahead log. The steps are:
  *
  *     a tree of LMDB, and later commits in journal.0 and journal.1 ─► the log's segments ─► signposts in place of the tree
  *
  * The *signposts* replace the records that older versions read first. They announce a newer format, so that an older
- * version refuses to start. A store without log records is small, so it is converted back to the old layout on close,
- * and older versions can still open it.
+ * version refuses to start. A store that holds only metadata, and no replication log, is small. So it is converted back
+ * to the old layout on close, and older versions can still open it.
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -122,7 +123,8 @@ export class EarlierLayout implements EarlierRecords {
     for (const commit of runs.sort((one, other) => firstOf(one) - firstOf(other)).flat()) {
       const wanted = mark.applied + later.length + 1;
       if (commit.sequence === wanted) later.push(commit);
-      // After a power failure, a journal written with 'os' may have gaps. It then ends at the first one.
+      // A journal that was written without fsync (`--durability os`) may have gaps after a power failure. It then ends
+      // at the first gap.
       if (commit.sequence <= wanted || !mark.isFlushed) continue;
       throw new StoreFailure(
         `commit ${wanted} is missing from the write-ahead log, although later ones are there`,
