@@ -7,6 +7,8 @@ import { HOST } from '../plan.ts';
 export class TcpProxy {
   readonly #server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => this.#forward(client));
   readonly #waiting = new Set<Socket>();
+  /** The clients that are connected to the current target. */
+  readonly #joined = new Set<Socket>();
   #target: number | undefined;
 
   listen(port: number): Promise<number> {
@@ -17,24 +19,34 @@ export class TcpProxy {
     this.#server.close();
   }
 
-  /** While the port is undefined, new connections wait. */
+  /**
+   * While the port is undefined, new connections wait. A change straight from one port to another closes the connections
+   * to the old port, because a server that hangs would keep its clients forever.
+   */
   leadTo(port: number | undefined): void {
+    if (port === this.#target) return;
+    if (port !== undefined) for (const client of this.#joined) client.destroy();
+    this.#joined.clear();
     this.#target = port;
     if (port === undefined) return;
-    for (const client of this.#waiting) join(client, port);
+    for (const client of this.#waiting) this.#join(client, port);
     this.#waiting.clear();
   }
 
   #forward(client: Socket): void {
     client.on('error', () => client.destroy()).once('close', () => this.#waiting.delete(client));
     if (this.#target === undefined) this.#waiting.add(client);
-    else join(client, this.#target);
+    else this.#join(client, this.#target);
   }
-}
 
-function join(client: Socket, port: number): void {
+#join(client: Socket, port: number): void {
   const server = connect({ host: HOST, port, noDelay: true });
   server.on('error', () => client.destroy());
-  client.once('close', () => server.destroy());
+  this.#joined.add(client);
+  client.once('close', () => {
+this.#joined.delete(client);
+server.destroy();
+});
   client.pipe(server).pipe(client);
+}
 }
