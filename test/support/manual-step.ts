@@ -10,8 +10,8 @@ export interface ManualStep {
 }
 
 /**
- * Finds the first command that contains `text` in a section, such as `emergencies.md#Salvage`. `actual` has the
- * test's own words for the page's example paths and addresses.
+ * Finds the first command that contains `text`, or else the first that prints it, in a section such as
+ * `emergencies.md#Salvage`. `actual` has the test's own words for the page's example paths and addresses.
  */
 export function manualStep(
   section: string,
@@ -21,7 +21,8 @@ export function manualStep(
   const [page, heading] = section.split('#');
   const body = readFileSync(`docs/${page}`, 'utf8').split(`# ${heading}\n`)[1]?.split('\n#')[0] ?? '';
   const steps = [...body.matchAll(/^ *\$ (.*)\n([^]*?)(?=^ *(?:\$ |```))/gm)];
-  const [, line, printed = ''] = steps.find(([, command]) => command?.includes(text)) ?? [];
+  const [, line, printed = ''] =
+    steps.find(([, command]) => command?.includes(text)) ?? steps.find(([step]) => step.includes(text)) ?? [];
   if (line === undefined) throw new Error(`docs/${section} has no command with "${text}"`);
   const [, ...words] = line.split(' ');
   const unused = Object.keys(actual).find((word) => !words.includes(word));

@@ -39,14 +39,14 @@ export class TcpProxy {
     else this.#join(client, this.#target);
   }
 
-#join(client: Socket, port: number): void {
-  const server = connect({ host: HOST, port, noDelay: true });
-  server.on('error', () => client.destroy());
-  this.#joined.add(client);
-  client.once('close', () => {
-this.#joined.delete(client);
-server.destroy();
-});
-  client.pipe(server).pipe(client);
-}
+  #join(client: Socket, port: number): void {
+    const server = connect({ host: HOST, port, noDelay: true });
+    server.on('error', () => client.destroy());
+    this.#joined.add(client);
+    client.once('close', () => {
+      this.#joined.delete(client);
+      server.destroy();
+    });
+    client.pipe(server).pipe(client);
+  }
 }

@@ -94,6 +94,11 @@ describeWith(redis8(), 'an archive in a directory', function (redis) {
     await piazza.flushall();
     await untilArchived(piazza, archiver);
     expect(await intervalsOf(from())).to.have.length(1);
+    const changes = manualStep('emergencies.md#Undo a mistake', 'changes', {
+      's3://backups/shop': at('archive'),
+      '2026-12-26T14:00Z': iso(Date.now() - 600_000),
+    });
+    expect(await archiveOutput(...changes.args, '--key-file', at('key'))).to.match(changes.output);
     const [, time] = /^(\S+) .*1 partition flushed$/m.exec(await archiveOutput('changes', ...from()));
     moment = Date.parse(time);
     await runStep('Undo a mistake', 'dump', { 'before.rdb': at('before.rdb'), '2026-12-26T14:03:11Z': time });

@@ -34,7 +34,10 @@ describe('a local cluster', function () {
     master = Number(readFileSync(join(dir, 'local/master.pid'), 'utf8'));
     process.kill(master, 'SIGSTOP');
     let value: unknown;
-    void redis.get('key').catch(String).then((reply) => (value = reply));
+    void redis
+      .get('key')
+      .catch(String)
+      .then((reply) => (value = reply));
     await until('answered', () => value === 'kept', { withinMs: 30_000, now: () => cluster.tail });
   });
 });
