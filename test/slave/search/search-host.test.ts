@@ -77,6 +77,30 @@ describe('a search', () => {
     );
   });
 
+  it('is charged for what HIGHLIGHT and FT.MGET hold while they pause', () => {
+    const slave = new SearchingSlave({ sliceSteps: Infinity });
+    const fields = Array.from({ length: 100 }, (_, n) => `f${n} 1`).join(' ');
+    slave.say(
+      'FT.CREATE i SCHEMA t TEXT',
+      `HSET d t hello u ${'x'.repeat(600_000)}`,
+      `HSET k ${fields}`,
+      COUNT,
+    );
+    slave.state.search.pool.bytesMax = 1_000_000;
+    for (const query of ['FT.SEARCH i hello HIGHLIGHT', `FT.MGET i${' k'.repeat(100)}`])
+      expect(slave.say(query)[0]).to.match(/^-LIMIT .*memory/);
+  });
+
+  it('fails when the heap is full, whatever it was charged, and frees its memory', () => {
+    const slave = indexed(200);
+    const client = slave.client();
+    client.say('FT.AGGREGATE i * LOAD *');
+    slave.state.config.isHeapFull = () => true;
+    slave.slave.bench.lookMs = 10;
+    expect(slave.hear(client, 1)[0]).to.match(/^-LIMIT .*free memory/);
+    expect(slave.state.search.pool.bytes).to.equal(0);
+  });
+
   it('leaves nothing behind when its client has gone', () => {
     const slave = indexed(200);
     const { jobs, pool } = slave.state.search;

@@ -10,6 +10,7 @@ import type { SearchCommand } from './call.ts';
 import { settingsOf } from './config.ts';
 import { runQuery } from './querying.ts';
 import { queried } from './target.ts';
+import { OBJECT_BYTES } from '../results/replies.ts';
 
 const MISSING = 'Unknown Index name';
 
@@ -29,8 +30,8 @@ export const ftGet: SearchCommand = (call) => {
       const row = snapshot.rowOf(key(name));
       const document = row === undefined ? undefined : snapshot.documentOf(row);
       const fields = document?.kind === 'JSON' ? [] : document?.all();
-      snapshot.memory.take(weightOf(fields));
-      replies.push(fields);
+      snapshot.memory.take(weightOf(fields) + OBJECT_BYTES * (fields?.length ?? 0));
+      replies.push(fields?.map((text) => Buffer.from(text)));
       yield;
     }
     return isSingle ? replies[0] : replies;

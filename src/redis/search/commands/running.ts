@@ -12,10 +12,7 @@ import { advance } from '../work.ts';
 import type { Call } from './call.ts';
 import type { Job } from './jobs.ts';
 
-/**
- * The length of a time slice. A new query gets a whole slice, and all resumed queries share one. Other clients are
- * delayed by about this long in each event-loop turn.
- */
+/** The time slice that all running queries share in each event-loop turn. Other clients wait about this long. */
 export const SLICE_MS = 4;
 
 /** The time limit of a query without TIMEOUT. While a query runs, its snapshot keeps the store from reusing space. */
@@ -39,11 +36,16 @@ export const TOO_SLOW = new Refusal(
 
 /** `progress`: the name of the job, if it was paused before. */
 export function runJob({ step, host: { state }, writeSet }: Call, job: Job, progress?: string): Reply {
-  const sliceMs = progress === undefined ? SLICE_MS : SLICE_MS / (state.jobs.size + 1);
+  // A query that cannot be paused, because the job table is full, gets a whole slice in which to finish.
+  const sliceMs = state.jobs.isFull ? SLICE_MS : SLICE_MS / (state.jobs.size + 1);
   const isLate = step === undefined ? writeSet.timer() : state.sliceTimer(sliceMs);
   let isPaused = false;
   try {
-    const { done, value } = advance(job.work, () => isLate() || state.clock() > job.deadline);
+    const { done, value } = advance(job.work, () => {
+      const nowMs = state.clock();
+      state.checkHeap(nowMs);
+      return nowMs > job.deadline || isLate();
+    });
     if (done === true) return value;
     if (state.clock() > job.deadline) throw TIMED_OUT;
     if (step === undefined) throw TOO_SLOW;

@@ -15,7 +15,11 @@ const TOO_MUCH = new Refusal(
   ),
 );
 
+const HEAP_FULL = new Refusal(fault('LIMIT', 'the server has too little free memory for this query'));
+const HEAP_CHECK_MS = 10;
+
 export interface Pacing {
+  readonly isHeapFull: () => boolean;
   /** A clock in milliseconds that keeps running during a step of the slave's state machine. */
   readonly clock: () => number;
   /**
@@ -33,8 +37,11 @@ export class SearchState {
   readonly created = new Set<string>();
   readonly clock: () => number;
   readonly #sliceSteps: number;
+  readonly #isHeapFull: () => boolean;
+  #heapCheckAt = -Infinity;
 
-  constructor({ clock, sliceSteps }: Pacing) {
+  constructor({ clock, sliceSteps, isHeapFull }: Pacing) {
+    this.#isHeapFull = isHeapFull;
     this.clock = clock;
     this.#sliceSteps = sliceSteps;
     this.jobs = new Jobs(clock);
@@ -52,5 +59,16 @@ export class SearchState {
   forgetIdle(): void {
     this.jobs.forgetIdle();
     this.cursors.forgetIdle();
+  }
+
+  /**
+   * Queries charge only estimates to `pool`. So they also check the real heap, and a wrong estimate fails a query
+   * instead of crashing the slave.
+   * @throws Refusal if the heap is nearly full.
+   */
+  checkHeap(nowMs: number): void {
+    if (nowMs < this.#heapCheckAt) return;
+    if (this.#isHeapFull()) throw HEAP_FULL;
+    this.#heapCheckAt = nowMs + HEAP_CHECK_MS;
   }
 }

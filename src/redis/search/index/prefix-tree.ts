@@ -1,10 +1,10 @@
 /**
- * A trie that finds the indexes whose prefixes match a key. For a key that no index covers, only its first bytes are
+ * A radix tree that finds the indexes whose prefixes match a key. For a key that no index covers, only its first bytes are
  * examined, however many indexes there are.
  */
 import type { Definition } from '../definition/definition.ts';
 
-/** Prefixes are truncated to this length in the trie, so that a long prefix does not need a node for every byte. */
+/** Prefixes are truncated to this length in the tree, which limits its depth. */
 const DEPTH_MAX = 64;
 
 const NONE: readonly never[] = [];
@@ -13,7 +13,10 @@ interface Defined {
   readonly definition: Definition;
 }
 
+/** Nodes exist only where a prefix ends or the tree branches, so each prefix needs at most two. */
 interface Node<Index> {
+  /** All bytes from the root to this node. */
+  readonly path: string;
   indexes: readonly Index[];
   readonly children: Map<number, Node<Index>>;
 }
@@ -22,7 +25,7 @@ export const covers = ({ prefixes }: Definition, name: string): boolean =>
   prefixes.some((prefix) => name.startsWith(prefix));
 
 export class PrefixTree<Index extends Defined> {
-  readonly #root: Node<Index> = { indexes: NONE, children: new Map() };
+  readonly #root: Node<Index> = nodeAt('');
 
   add(index: Index): void {
     for (const path of pathsOf(index.definition)) change(this.#root, path, (all) => [...all, index]);
@@ -37,9 +40,10 @@ export class PrefixTree<Index extends Defined> {
   candidatesFor(bytes: Buffer, from: number, to: number): readonly Index[] {
     let found: readonly Index[] = NONE;
     let node: Node<Index> | undefined = this.#root;
-    for (let at = from; node !== undefined; at += 1) {
+    for (let at = from; node !== undefined; node = at < to ? node.children.get(bytes[at] ?? 0) : undefined) {
+      for (; at - from < node.path.length; at += 1)
+        if (at === to || bytes[at] !== node.path.charCodeAt(at - from)) return found;
       if (node.indexes.length > 0) found = found === NONE ? node.indexes : found.concat(node.indexes);
-      node = at < to ? node.children.get(bytes[at] ?? 0) : undefined;
     }
     return found;
   }
@@ -58,18 +62,33 @@ function pathsOf({ prefixes }: Definition): readonly string[] {
   return paths;
 }
 
+function nodeAt<Index>(path: string): Node<Index> {
+  return { path, indexes: NONE, children: new Map() };
+}
+
+/** Returns `child` if `path` passes through it, or else a new parent for `child` at the point where the two diverge. */
+function branchFor<Index>(child: Node<Index>, path: string): Node<Index> {
+  if (path.startsWith(child.path)) return child;
+  let shared = 0;
+  while (path[shared] === child.path[shared]) shared += 1;
+  const branch = nodeAt<Index>(path.slice(0, shared));
+  branch.children.set(child.path.charCodeAt(shared), child);
+  return branch;
+}
+
 function change<Index>(
   node: Node<Index>,
   path: string,
   changed: (all: readonly Index[]) => readonly Index[],
 ): void {
-  if (path === '') {
+  if (path === node.path) {
     node.indexes = changed(node.indexes);
     return;
   }
-  const byte = path.charCodeAt(0);
-  const child = node.children.get(byte) ?? { indexes: NONE, children: new Map<number, Node<Index>>() };
-  change(child, path.slice(1), changed);
-  if (child.indexes.length + child.children.size > 0) node.children.set(byte, child);
-  else node.children.delete(byte);
+  const byte = path.charCodeAt(node.path.length);
+  const child = branchFor(node.children.get(byte) ?? nodeAt<Index>(path), path);
+  change(child, path, changed);
+  const [kept] = child.indexes.length > 0 || child.children.size > 1 ? [child] : child.children.values();
+  if (kept === undefined) node.children.delete(byte);
+  else node.children.set(byte, kept);
 }

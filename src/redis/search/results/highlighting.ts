@@ -13,6 +13,7 @@ import type { Work } from '../work.ts';
 import { type Hit, styledText } from './fragments.ts';
 import type { FieldStyle } from './highlight-options.ts';
 import { loaderOf } from './loading.ts';
+import { weightOf } from '../../protocol/writer.ts';
 
 const WORDS_PER_STEP = 128;
 
@@ -39,7 +40,9 @@ export function* highlighted(
   styles: KeyMap<FieldStyle, string>,
   source: Source,
 ): Work<readonly Reply[]> {
-  // Copy the values, because the document's buffers are invalid after a yield.
+  // Copy the values, because the document's buffers are invalid after a yield. Originals and copies both stay in memory.
+  const bytes = 2 * weightOf(attributes);
+  source.snapshot.memory.take(bytes);
   const result = attributes.map((reply): Reply => (Buffer.isBuffer(reply) ? Buffer.from(reply) : reply));
   const termOf = yield* termFinderOf(source);
   for (let at = 0; at < result.length; at += 2) {
@@ -49,6 +52,7 @@ export function* highlighted(
       result[at + 1] = yield* styled(text, style, termOf, source.snapshot);
     yield;
   }
+  source.snapshot.memory.release(bytes);
   return result;
 }
 

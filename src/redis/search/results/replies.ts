@@ -30,7 +30,7 @@ import { type EncodedPairs, encodeHash, encodeStrings } from './encoded-pairs.ts
 import type { Packed } from '../../keyspace/packed.ts';
 
 /** The heap size of one object in a reply. This also covers the object's framing or name in RESP3. */
-const OBJECT_BYTES = 128;
+export const OBJECT_BYTES = 128;
 
 const ATTRIBUTES = Buffer.from('extra_attributes');
 const VALUES = Buffer.from('values');

@@ -14,6 +14,7 @@ import { interpreterFor } from '../interpreter.ts';
 import { type Taken, takeIdentity } from '../store-identity.ts';
 import { BacklogOnDisk } from './backlog-files.ts';
 import { memoryLimitBytes } from '../../../common/io/resources.ts';
+import { fullHeapTest } from '../../../common/io/garbage.ts';
 
 /** An upper bound on the log records that a slave can write per millisecond. */
 const RECORDS_A_MS = 1_000;
@@ -44,6 +45,7 @@ export async function readStore(
         backlogFiles,
         backlogSizeBytes,
         indexMemoryBytes: config.indexMemoryBytes || memoryLimitBytes / 4,
+        isHeapFull: fullHeapTest(memoryLimitBytes),
         copyRate,
         scrubIntervalMs,
         scripts: interpreterFor(log),
