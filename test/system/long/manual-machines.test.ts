@@ -13,6 +13,9 @@ import { until } from '../../support/processes/program.ts';
 import { describeWith, redis8 } from '../../support/processes/real-redis.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
 
+/** By default, the replica of a stopped machine is rebuilt only after a minute. */
+const SHORT_GRACE = ['--rejoin-grace', '10000'];
+
 const addressOf = ({ host, port }: PiazzaServer): string => `${host}:${port}`;
 
 const listOf = (servers: readonly PiazzaServer[]): string => servers.map(({ host }) => host).join();
@@ -47,7 +50,10 @@ async function untilSafe(server: PiazzaServer, section: string): Promise<void> {
 
 /** Starts a server with the section's command, in which `list` stands for the page's addresses. */
 async function start(server: PiazzaServer, section: string, list: readonly PiazzaServer[]): Promise<void> {
-  const { args, output } = manualStep(section, 'piazza-server', { '/var/lib/piazza': server.dir, '…': [] });
+  const { args, output } = manualStep(section, 'piazza-server', {
+    '/var/lib/piazza': server.dir,
+    '…': SHORT_GRACE,
+  });
   server.args = args.map((word) => (word.startsWith('10.0.0.1,') ? listOf(list) : word));
   expect(await server.start()).to.match(output);
 }
@@ -123,7 +129,7 @@ describe("the manual's steps", function () {
     await startWithKey(servers, section);
     await Promise.all([old.kill(), removeAll(emptied)]);
     await Promise.all(emptied.map((server) => server.start()));
-    await until('founded', async () => (await askOnce(first, 'MSET key new later new')) === '+OK', {
+    await until('founded', async () => (await askOnce(first, 'MSET key new later new last new')) === '+OK', {
       withinMs: 60_000,
     });
     await old.start().catch(String);
