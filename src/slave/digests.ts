@@ -1,13 +1,14 @@
 /**
- * The digests that a slave reports, so that the coordination server can compare the replicas (K7).
+ * Reports a digest (checksum) of each partition's checkpointed data, so that the coordination server can detect
+ * replicas that differ (K7).
  *
- * Only checkpoints at the same log position can be compared, as those of an idle partition are. In a busy partition,
- * all members checkpoint at the same entry (`replication/checkpointer.ts`), and keep that digest until the next such
- * entry.
+ * Digests are comparable only at the same log position. An idle partition's replicas all reach the same position
+ * anyway. In a busy partition, they all checkpoint at designated log entries (`replication/checkpointer.ts`), and keep
+ * the digest of the latest of these checkpoints.
  *
- * A full sync copies a table in parts, which are read at different log positions. So a new member's table matches no
- * single position at first. The member records the end of its log when it is first asked for digests (`exactFrom`), and
- * reports no digests for earlier positions. All parts were read at or before that position.
+ * A full sync copies the data in parts while writes continue, so a new replica's data matches no single log position at
+ * first. The replica therefore notes where its log ends when `digestsOf` is first called (`exactFrom`). All parts were
+ * read by then, so it reports digests only from that position on.
  */
 import type { Partition } from '../common/ids.ts';
 import type { PartitionDigests } from '../common/message/control.ts';

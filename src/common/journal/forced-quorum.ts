@@ -39,8 +39,9 @@ export const isLostEpoch = (lost: readonly LostEpochs[], epoch: number): boolean
   lost.some(({ after, before }) => after < epoch && epoch < before);
 
 /**
- * Whether the log `one` has used an epoch that the log `forced` has skipped, either as its latest epoch or just before
- * its own quorum was forced. If so, the only copy of the data may be on the side of `one`.
+ * Whether the voters of the log `one` kept working after the log `forced` abandoned them, and so may have the only copy
+ * of some data. The evidence is that `one` used an epoch that `forced` skipped. The epochs checked are the latest of
+ * `one`, and the last before each of its own forced quorums.
  */
 export const isAheadOfForced = (one: EpochHistory, forced: EpochHistory): boolean =>
   [one.last, ...one.lost.map(({ after }) => after)].some((epoch) => isLostEpoch(forced.lost, epoch));

@@ -62,8 +62,8 @@ const CLUSTER_ID_BYTES = 16;
 const SECRET_BYTES = 32;
 
 /**
- * The size of a WAL segment. Segments are preallocated, and one holds the records of a thousand partitions, so
- * failovers can still be journaled when the disk is full.
+ * The size of a file (segment) of the journal's write-ahead log. A segment's disk space is allocated in advance, so
+ * failovers can still be recorded in it after the disk fills up. This size fits updates to a thousand partitions.
  */
 const SEGMENT_BYTES = 1_048_576;
 
@@ -151,8 +151,9 @@ export function journalOfStart(
   const users = isForced ? beyondAllVersions(kept) : kept;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   const isMet = keepsMembersMin(known, isForced);
-  // If a single-server cluster has gained servers, raise its replica count, even if this leader's options have not
-  // changed: it may be one of the new servers (J14).
+  // Normally the options override the stored settings only if they were edited. But when a single-server cluster has
+  // grown, the replica count always comes from the options: this leader may be a newly added server, whose options were
+  // never edited (J14).
   const hasGrown = current.settings.replicas === 1 && isSymmetric(config);
   const replicas = hasGrown ? wanted.replicas : current.settings.replicas;
   const settings = withMembersMin({ ...current.settings, replicas }, { wanted: config.membersMin, isMet });
@@ -204,9 +205,10 @@ function beyondLostEpochs(journal: Journal, isForced: boolean): Journal {
 const keepsMembersMin = (known: Journal | undefined, isForced: boolean): boolean =>
   known === undefined || (isSymmetric(known.settings) && !isForced);
 
-/** A hash of all options that change the cluster. */
+/** A hash of this server's cluster-wide options, used to detect that the operator has edited them. */
 export function markOfOptions(config: CoordinationConfig, declared: DeclaredUsers | undefined): string {
-  // Redundant ACL rules (kept only in `fullLines`) are not hashed, to match the hashes in existing data directories.
+  // Earlier versions did not hash redundant ACL rules, such as `+get` after `+@all`. Omit them (`fullLines`) here too,
+  // or an upgrade would look like an edit.
   const marked = declared?.kind === 'replace' ? { ...declared, fullLines: undefined } : declared;
   const lines = marked && linesOf(usersBy(marked, openUsers, []));
   // Existing hashes were computed with the old default script time limit, so that value stands for "not set". Setting

@@ -114,7 +114,8 @@ export function tellSums(state: State, isSettled: boolean): void {
   if (copying.size === 0) return;
   const learning = learnersOf(state);
   for (const [slave, episode] of copying) {
-    // Wait a moment before reporting, since the next copy to this slave may start with the next plan.
+    // Report consecutive copies to a slave as one event: wait until it has received no partition for a while, since
+    // another copy may be about to be scheduled.
     if (learning.has(slave) || (!isSettled && now - episode.lastAt < QUIET_MS)) continue;
     copying.delete(slave);
     const tookMs = episode.lastAt - episode.since;

@@ -1,4 +1,7 @@
-/** A read-only view of a hash or JSON document. The view is valid only until the generator that opened it yields. */
+/**
+ * A read-only view of a hash or JSON document. Searches run as generators that yield to let other commands run
+ * (`work.ts`). Those commands may change the document, so a view must not be used after a yield.
+ */
 import type { Node } from '../types/json/document/node.ts';
 import type { Packed } from '../keyspace/packed.ts';
 

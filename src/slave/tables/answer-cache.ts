@@ -231,15 +231,18 @@ export class AnswerCache {
     return NONE;
   }
 
-  /** Whether the entry has not been overwritten. */
+  /**
+   * Whether the entry that the index refers to at `place` has not been overwritten: it was written in the current pass
+   * around the ring, or in the previous pass at an offset that the current pass has not reached yet.
+   */
   #isThere(place: number): boolean {
     const lap = this.#index[place + 1];
     if (lap === this.#lap) return true;
-    return lap === this.#lap - 1 && lap > 0 && (this.#index[place + 2] as number) >= this.#end; // In bounds.
+    return lap === this.#lap - 1 && lap > 0 && (this.#index[place + 2] as number) >= this.#end; // Index in bounds.
   }
 
   #hasKey(place: number, bytes: Buffer, from: number, to: number): boolean {
-    const entry = this.#index[place + 2] as number; // In bounds.
+    const entry = this.#index[place + 2] as number; // Index in bounds.
     if (this.#keyBytes(entry) !== to - from) return false;
     const ring = this.#ring;
     const shift = entry + HEAD_BYTES - from;

@@ -1,7 +1,7 @@
 /**
- * Determines how much of a key range is in the page cache, and prefetches about `limit` more after that. Unlike
- * `read-ahead.ts`, it never waits for a missing page: a read queued behind a checkpoint can take so long that the slave
- * is declared dead.
+ * Counts how many records at the start of a key range are in the OS page cache, and starts background reads for the
+ * records that follow, up to about `limit` (a record count and a size). Unlike `read-ahead.ts`, it never blocks on the
+ * disk: a read queued behind a checkpoint's writes could stall this process until the cluster declares it dead.
  */
 import type { RangeLimit } from '../../common/store/ordered-store.ts';
 import type { Overflow, Page, PageRef } from '../lmdb/page.ts';

@@ -21,7 +21,10 @@ import { pagedStreamOf } from './stream-pages.ts';
 /** The maximum size of the values that are read together. A single value above it counts as large. */
 const GROUP_BYTES_MAX = 4 << 20;
 
-/** The factor by which a collection's size is weighted on servers whose DUMP is slow. */
+/**
+ * On servers where DUMP is slow and blocks other clients (Piazza), a collection counts as this many times its size
+ * toward `GROUP_BYTES_MAX`, so that less is dumped at once.
+ */
 const SLOW_TIMES = 32;
 
 /** The assumed size of a value if the server does not say. */

@@ -17,7 +17,10 @@ import { StoreDestination } from './store-destination.ts';
 import { StoreSource } from './store-source.ts';
 
 interface MoversOptions {
-  /** The id of the migration. A target that is a Piazza cluster must already have begun a move with this id. */
+  /**
+   * The id of the migration. If the target is a Piazza cluster, the caller must first register the migration there
+   * under this id.
+   */
   readonly moveId: string;
   /** Patterns of keys to leave out, as in KEYS. */
   readonly skip: readonly string[];
@@ -82,8 +85,9 @@ const moverOf = ({ world }: Context, { skip, say }: MoversOptions, open: OpenEnd
   new ScanMover({ open, world, say, isSkipped: skipping(skip) });
 
 /**
- * Opens a cluster's move API, bound to `signal`, so that its retries stop before the mover reconnects to source and
- * target. Otherwise a write from before the reconnect could land after newer writes.
+ * Opens the API through which a migration writes to a Piazza cluster. The API retries failed writes until `signal`
+ * aborts, which happens before the `ScanMover` reconnects after an error. Otherwise a retry of an old write could
+ * overwrite newer data sent over the new connections.
  */
 const targetOf = (context: Context, signal: AbortSignal): Promise<MoveApi> =>
   MoveApi.open(withSignal(context, signal));

@@ -25,8 +25,8 @@ export interface Tally {
   keys: number;
   keysInAll: number;
   /**
-   * Whether a scan began with a non-empty target. If so, a Piazza target may retain expired keys, since SCAN does not
-   * return them for deletion.
+   * Whether a full scan began while the target already had keys. Keys that the source no longer has are then found by
+   * scanning the target, and deleted. But SCAN skips expired keys, so these may remain in a Piazza target's key count.
    */
   hasRescanned: boolean;
 }
@@ -74,7 +74,7 @@ export class Rounds {
     await target.setCatalog(await source.catalog());
     for (const database of theirs.keys())
       await this.#scanOne(target.scan(database), (keys) => this.#prune(database, keys));
-    // Always scan database 0, even if it is reported as empty.
+    // `ours` lists only the source's databases with a non-zero key count. Database 0 is scanned whatever its count.
     for (const database of new Set([0, ...ours.keys()]))
       await this.#scanOne(source.scan(database), async (keys) => {
         await this.#copy(database, keys);

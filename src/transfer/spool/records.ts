@@ -20,7 +20,10 @@ import type { ResumePoint } from '../apply/positions.ts';
 
 export const FORMAT = 'piazza spool 2';
 
-/** The older spool format. A move that began with it stores each collection of up to 16 MiB with a single command. */
+/**
+ * The previous spool format. A move that was started in this format keeps the old behavior when resumed: it sends each
+ * collection of up to 16 MiB to the target in one command, instead of splitting it.
+ */
 export const FIRST_FORMAT = 'piazza spool 1';
 
 export type SpoolFormat = typeof FORMAT | typeof FIRST_FORMAT;
@@ -46,8 +49,8 @@ export interface MoveRecord {
   readonly format: SpoolFormat;
   readonly id: string;
   /**
-   * A move that has to start over gets a new id. This is its previous id, kept until the cluster has switched to the
-   * new id.
+   * Set while a move is being restarted from scratch under a new `id`: the id of the abandoned attempt. Kept until the
+   * target cluster has switched to the new id.
    */
   readonly previousId?: string | undefined;
   /**

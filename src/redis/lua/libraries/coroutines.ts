@@ -30,8 +30,9 @@ const RESUME_LEVELS = 12;
 const RESUME_STEPS = 4;
 
 /**
- * Thrown when a run needs a coroutine that was lost when an earlier run was aborted. Redis never aborts a run like
- * this, so no script expects it.
+ * Thrown when a function uses a coroutine that its library kept from an earlier call, and the server aborted that call
+ * (to retry it) while the coroutine was running. Such a coroutine cannot be resumed. This never happens in Redis, so
+ * the script does not see the error: the library is reloaded, and the call is retried.
  */
 export class CoroutineLost extends Error {
   override readonly name = 'CoroutineLost';

@@ -36,8 +36,9 @@ import { RECORD_BYTES_MAX } from '../../commands/limits.ts';
 interface Provisional {
   readonly row: number;
   /**
-   * Identifies the version: a copy of the key's stored value. For a document that is split into pages, that value only
-   * points to the pages, so the `Entry` object of the write is kept instead, and compared by identity.
+   * Identifies which uncommitted version of the document the row indexes. Normally this is a copy of the key's stored
+   * bytes. A large document's content is stored in separate pages, so those bytes do not identify it; the keyspace
+   * `Entry` that the write produced is then kept instead, and compared by reference.
    */
   readonly version: Buffer | Entry;
 }

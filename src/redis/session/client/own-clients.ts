@@ -1,6 +1,7 @@
 /**
- * Answers other servers' requests ("questions") about this server's clients; `other-clients.ts` sends them. They arrive
- * only over the server-to-server mesh, and the sender has already checked its client's ACL.
+ * Commands such as CLIENT LIST and INFO cover the whole cluster, so the server that runs them sends subrequests
+ * ("questions") to the other servers (`other-clients.ts`). This file answers them for this server. They arrive only
+ * over server-to-server connections, and the sender has already checked the calling client's ACL.
  *
  * | question | answer |
  * | --- | --- |

@@ -43,8 +43,9 @@ const STAGGER_SHARE = 1 / 8;
 const ASK_AGAIN_SHARE = 1 / 4;
 
 /**
- * An owner steps down once too many members have each left `UNANSWERED_MAX` lease requests in a row unanswered, over at
- * least `UNHEARD_LEASES` lease durations (R11).
+ * A partition's owner (its Raft leader) steps down when it cannot reach a majority (R11). A member counts as
+ * unreachable once it has left `UNANSWERED_MAX` consecutive lease requests unanswered, and has been silent for
+ * `UNHEARD_LEASES` lease durations.
  */
 const UNANSWERED_MAX = 9;
 const UNHEARD_LEASES = 3;

@@ -62,7 +62,8 @@ function commitHeld(replica: Replica, host: Host): void {
       commitHeld(replica, later);
     });
   if (role.phase === 'catching-up') open(replica, role, host);
-  // If a checkpoint is urgent, commit only what the owner's own disk has: no checkpoint can start beyond that.
+  // A checkpoint cannot start while the commit position is ahead of this leader's own disk (`durable`). So when a
+  // checkpoint is urgently needed to free memory (`holdsMuch`), do not commit past that point.
   else advance(replica, host.holdsMuch ? Math.min(held, durable) : held, host);
   members.transferLeadership(replica, host);
 }

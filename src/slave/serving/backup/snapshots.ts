@@ -1,5 +1,7 @@
 /**
- * Snapshots of partitions that this slave owns, for a backup.
+ * The commands with which a backup client (the reader) takes a snapshot of a partition that this slave owns (leads),
+ * and reads it page by page. On OPEN, the other replicas first confirm that this slave is still the owner. The table
+ * below shows each command and its replies; WAIT, AGAIN and GONE are explained further down.
  *
  *     OPEN ─► others confirm the owner ─► what is committed now is checkpointed ─► the store's snapshot ─► a page for each READ
  *
@@ -58,11 +60,14 @@ import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';
 import { backupPageOf } from './backup-page.ts';
 
-/** The maximum number of open snapshots: enough for three servers that each save an RDB file, plus one backup. */
+/**
+ * The maximum number of open snapshots. Saving an RDB file also reads from a snapshot, so this lets all servers of a
+ * three-server cluster save at once while one backup is running.
+ */
 const SNAPSHOTS_MAX = 4;
 /**
- * A snapshot's maximum lifetime. It cannot be replaced mid-partition, so it must outlast a slow read of the largest
- * partition.
+ * A snapshot's maximum lifetime. A partition must be read from a single snapshot, so this must outlast a slow read of
+ * the largest partition.
  */
 const LIFE_MS = 48 * 3_600_000;
 /** A snapshot ends after this long without use, since a reader may leave without closing it. */

@@ -141,8 +141,9 @@ function streamBytes(record: Buffer, isForRedis: boolean): Buffer {
 }
 
 /**
- * Writes a stream in parts, each record as nodes of its own. Groups are stored before the entries but dumped after
- * them, so they are kept in memory until the end.
+ * Writes a large stream that arrives as several serialized chunks (`record`). Each chunk's entries become separate RDB
+ * listpack nodes. Consumer groups arrive before the entries, but RDB puts them last, so they are kept in memory until
+ * the end.
  */
 function partsWriterOf(isForRedis: boolean): PartsWriter {
   const outline = new StreamOutline();
