@@ -117,9 +117,9 @@ export const grow: readonly Bug[] = [
     edits: [
       {
         file: SENDER,
-        find: '  host.out.afterDurable((durable) => {\n    // The replica may have been fenced',
+        find: '  host.out.afterDurable((durable) => {\n    // A failover',
         replace:
-          '  const atOnce = (then: (later: Host) => void): void => then(host);\n  atOnce((durable) => {\n    // The replica may have been fenced',
+          '  const atOnce = (then: (later: Host) => void): void => then(host);\n  atOnce((durable) => {\n    // A failover',
       },
     ],
   },

@@ -86,7 +86,7 @@ describe('a pause for an exact backup', () => {
     const name = open();
     say(`HOLD 0 ${name}`);
     scene.bench.wait(PAUSE_MS);
-    expect(say(`TAKE 0 ${name}`)).to.match(/^\+NO a let/);
+    expect(say(`TAKE 0 ${name}`)).to.match(/^\+NO a resumed writes/);
   });
 
   it('is held only when everything before it is committed and stored', () => {
@@ -168,7 +168,7 @@ describe('a pause for an exact backup', () => {
     expect(answered(), 'the other goes on').to.equal('');
     tick(PAUSE_MS / 2);
     expect(answered()).to.equal('+OK');
-    expect(say(`TAKE 0 ${second}`)).to.match(/^\+NO a let/);
+    expect(say(`TAKE 0 ${second}`)).to.match(/^\+NO a resumed writes/);
   });
 
   it('is not begun for a partition that was handed over, although that could be read', () => {
