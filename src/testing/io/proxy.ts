@@ -7,8 +7,8 @@ import { HOST } from '../plan.ts';
 export class TcpProxy {
   readonly #server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => this.#forward(client));
   readonly #waiting = new Set<Socket>();
-  /** The clients that are connected to the current target. */
-  readonly #joined = new Set<Socket>();
+  /** The connected clients, each with the port of its server. */
+  readonly #joined = new Map<Socket, number>();
   #target: number | undefined;
 
   listen(port: number): Promise<number> {
@@ -19,14 +19,13 @@ export class TcpProxy {
     this.#server.close();
   }
 
-  /**
-   * While the port is undefined, new connections wait. A change straight from one port to another closes the connections
-   * to the old port, because a server that hangs would keep its clients forever.
-   */
+  /** Disconnects the clients of the server at this port. A server that hangs would keep them forever. */
+  disconnectFrom(port: number): void {
+    for (const [client, target] of this.#joined) if (target === port) client.destroy();
+  }
+
+  /** While the port is undefined, new connections wait. */
   leadTo(port: number | undefined): void {
-    if (port === this.#target) return;
-    if (port !== undefined) for (const client of this.#joined) client.destroy();
-    this.#joined.clear();
     this.#target = port;
     if (port === undefined) return;
     for (const client of this.#waiting) this.#join(client, port);
@@ -42,7 +41,7 @@ export class TcpProxy {
   #join(client: Socket, port: number): void {
     const server = connect({ host: HOST, port, noDelay: true });
     server.on('error', () => client.destroy());
-    this.#joined.add(client);
+    this.#joined.set(client, port);
     client.once('close', () => {
       this.#joined.delete(client);
       server.destroy();

@@ -98,13 +98,17 @@ export class LocalCluster {
   /** Finds the master by asking all servers. Two of them must agree, so that a stalled server is outvoted. */
   async #pollMaster(): Promise<void> {
     await pause(POLL_MS);
-    const named = await Promise.all(
-      [...this.#alive.keys()].map((place) => masterPortAt(place).catch(() => undefined)),
-    );
+    const places = [...this.#alive.keys()];
+    const named = await Promise.all(places.map((place) => masterPortAt(place).catch(() => undefined)));
     const master = [...this.#alive.keys()].find(
       ({ port }) => named.filter((one) => one === port).length >= 2,
     );
-    if (master === undefined || master === this.#master || this.#isStopping) return;
+    if (master === undefined || this.#isStopping) return;
+    for (const silent of places.filter((place, at) => place !== master && named[at] === undefined)) {
+      this.#clients.disconnectFrom(silent.port);
+      this.#dashboard.disconnectFrom(silent.httpPort);
+    }
+    if (master === this.#master) return;
     this.#lead(master);
     say(`the master is ${master.name}`);
   }
@@ -113,7 +117,11 @@ export class LocalCluster {
     this.#master = master;
     this.#clients.leadTo(master?.port);
     this.#dashboard.leadTo(master?.httpPort);
-    noteMasterPid(this.#config, master && this.#alive.get(master)?.pid);
+    try {
+      noteMasterPid(this.#config, master && this.#alive.get(master)?.pid);
+    } catch (error) {
+      this.#log.warn(`cannot update master.pid: ${messageOf(error)}`);
+    }
   }
 
   async #stop(): Promise<void> {
