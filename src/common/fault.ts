@@ -16,7 +16,7 @@ interface FaultSpec {
   readonly text: string;
 }
 
-const NOTHING_DONE = '; nothing was done';
+export const NOTHING_DONE = '; nothing was done';
 
 const refused = (cause: string): string => `${cause}${NOTHING_DONE}`;
 const unknown = (cause: string): string => `the outcome of this write is not known: ${cause}`;

@@ -3,7 +3,7 @@
  * The client's later commands are held back meanwhile, so that they cannot overtake the search, and the search can
  * safely restart after a failover.
  */
-import { fault } from '../../common/fault.ts';
+import { fault, NOTHING_DONE } from '../../common/fault.ts';
 import { type Reply, Failure } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
@@ -22,9 +22,15 @@ const PLUS = 0x2b;
 
 const notReady = fault('TRYAGAIN', 'the index is still being built, or busy with other long queries');
 
-const cutShort = new Failure(
-  'ERR the index is being rebuilt, and only some of its documents are deleted: repeat the command',
-);
+/** Replaces an error that claims that nothing was done, when FT.DROPINDEX DD has already deleted a batch. */
+function cutShort(reply: Reply): Reply {
+  if (!(reply instanceof Failure) || !reply.text.endsWith(NOTHING_DONE)) return reply;
+  return new Failure(
+    `ERR only some of the documents were deleted, so repeat the command: ${reply.text.slice(0, -NOTHING_DONE.length)}`,
+  );
+}
+
+const hasWritten = ({ kind }: CommandSpec, progress: string): boolean => kind === 'write' && progress !== '';
 
 interface SteppingDeps {
   readonly clock: Clock;
@@ -89,20 +95,24 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
     }
     const answer = (reply: Reply): void => {
       const interim = interimIn(reply);
-      if (interim === undefined) this.#end(running, () => ticket.answer(reply));
+      if (interim === undefined)
+        this.#end(running, () => ticket.answer(hasWritten(spec, progress) ? cutShort(reply) : reply));
       else this.#goOn(running, interim);
     };
     const answerRaw = (raw: Buffer): void =>
-      raw[0] === PLUS ? answer(decodeReply(raw)) : this.#end(running, () => ticket.answerRaw(raw));
+      raw[0] === PLUS || hasWritten(spec, progress)
+        ? answer(decodeReply(raw))
+        : this.#end(running, () => ticket.answerRaw(raw));
     this.#router.ask(client, spec, requestOf(withStep(args, { token, progress })), { answer, answerRaw });
   }
 
   #goOn(running: Running<C>, { kind, progress }: Interim): void {
     const { clock } = this.#deps;
     if (kind === 'work') running.workedAt = clock.now();
-    const hasWritten = running.spec.kind === 'write' && progress !== '';
     if (clock.now() - running.workedAt > WAIT_MS_MAX)
-      this.#end(running, () => running.ticket.answer(hasWritten ? cutShort : notReady));
+      this.#end(running, () =>
+        running.ticket.answer(hasWritten(running.spec, progress) ? cutShort(notReady) : notReady),
+      );
     else clock.after(kind === 'wait' ? POLL_MS : 0, () => this.#send(running, progress));
   }
 

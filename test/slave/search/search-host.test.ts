@@ -10,6 +10,7 @@ import { decodeReply } from '../../../src/redis/protocol/decoder.ts';
 import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
 import { dispatcherOptionsOf } from '../../support/fakes/dispatcher-options.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
+import { OVER_LIMIT } from '../../../src/redis/search/index/indexes.ts';
 
 const CREATE = 'FT.CREATE i PREFIX 1 d: SCHEMA n NUMERIC';
 const COUNT = 'FT.SEARCH i * LIMIT 0 0';
@@ -99,6 +100,26 @@ describe('a search', () => {
     slave.slave.bench.lookMs = 10;
     expect(slave.hear(client, 1)[0]).to.match(/^-LIMIT .*free memory/);
     expect(slave.state.search.pool.bytes).to.equal(0);
+  });
+
+  it('copies a long sort key only once', () => {
+    const slave = new SearchingSlave({ sliceSteps: Infinity });
+    const values = ['a', 'z'.repeat(5_000), ...Array.from({ length: 300 }, (_, n) => `b${100 + n}`), '0'];
+    slave.say(
+      'FT.CREATE i SCHEMA t TAG SORTABLE',
+      COUNT,
+      ...values.map((t, n) => `HSET d:${n} t ${t}`),
+      COUNT,
+    );
+    const { fields } = slave.indexNamed('i').contents;
+    const read = fields.sortValueOf.bind(fields);
+    const rows: number[] = [];
+    fields.sortValueOf = (field, row) => {
+      rows.push(row);
+      return read(field, row);
+    };
+    expect(slave.say('FT.SEARCH i * SORTBY t DESC NOCONTENT LIMIT 0 2')).to.deep.equal(['*3 :303 d:1 d:301']);
+    expect(rows.filter((row) => row === 1)).to.have.length(1);
   });
 
   it('leaves nothing behind when its client has gone', () => {
@@ -205,6 +226,19 @@ describe('a cursor', () => {
     expect(slave.state.search.pool.bytes).to.equal(0);
   });
 
+  it('skips no page for a read that was abandoned, and gives two readers different pages', () => {
+    const slave = indexed(2_500);
+    const id = slave.say('FT.AGGREGATE i * LOAD 1 n WITHCURSOR COUNT 1')[0].split(':').at(-1);
+    const [gone, ...readers] = [slave.client(), slave.client(), slave.client()];
+    expect(gone.say(`FT.CURSOR READ i ${id} COUNT 1000`)).to.deep.equal([]);
+    gone.leave();
+    for (const reader of readers) reader.say(`FT.CURSOR READ i ${id}`);
+    expect(readers.map((reader) => / n (\d+)/.exec(slave.hear(reader, 1)[0])[1])).to.have.members([
+      '1',
+      '1001',
+    ]);
+  });
+
   it('gives the same page to a read that a gateway repeats', () => {
     const slave = indexed(9, { sliceSteps: Infinity });
     const id = opened(slave);
@@ -247,6 +281,15 @@ describe('FT.DROPINDEX DD', () => {
     expect([...slave.hear(client, 1), ...slave.say('EXISTS d:other')].join()).to.match(
       /^-ERR .* swapped.*,:1$/,
     );
+  });
+
+  it('says that some documents are gone if a later batch fails', () => {
+    const slave = indexed(2_100, { sliceSteps: Infinity });
+    const client = slave.client();
+    client.say('FT.DROPINDEX i DD');
+    slave.write();
+    slave.indexNamed('i').unloaded = OVER_LIMIT;
+    expect(slave.hear(client, 1)[0]).to.match(/^-ERR only some of the documents were deleted.*LIMIT/);
   });
 
   it('deletes nothing during CLIENT PAUSE', () => {

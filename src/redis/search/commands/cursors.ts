@@ -92,25 +92,36 @@ export class Cursors {
   }
 
   /**
-   * Returns the next page and the cursor id (0 at the end). A failure closes the cursor, so that no page is silently
-   * skipped.
+   * Returns the next page and the cursor id (0 at the end). The cursor advances only once the page is complete, so a
+   * read that is abandoned skips nothing.
    */
   *read(cursor: Cursor, token: string): Work<Reply> {
     const { starts, rows, count } = cursor;
-    const from = starts.get(token) ?? cursor.next;
-    const to = Math.min(rows.length, from + count);
-    cursor.next = Math.max(cursor.next, to);
-    cursor.usedAt = this.#clock();
-    starts.set(token, from);
-    if (starts.size > READS_KEPT) starts.delete(starts.keys().next().value ?? token);
-    let isOpen = false;
-    try {
-      const page = yield* rows.page(from, to);
+    const start = (): number => starts.get(token) ?? cursor.next;
+    while (true) {
+      const from = start();
+      const to = Math.min(rows.length, from + count);
+      cursor.usedAt = this.#clock();
+      const page = yield* this.#pageOf(cursor, from, to);
+      // Another client may have taken this page while the read was paused.
+      if (from !== start()) continue;
+      cursor.next = Math.max(cursor.next, to);
+      starts.set(token, from);
+      if (starts.size > READS_KEPT) starts.delete(starts.keys().next().value ?? token);
       // As in RediSearch, only a page that is not full is the last one.
-      isOpen = to - from === count;
-      return [page, isOpen ? cursor.id : 0];
-    } finally {
-      if (!isOpen) this.close(cursor);
+      if (to - from === count) return [page, cursor.id];
+      this.close(cursor);
+      return [page, 0];
+    }
+  }
+
+  /** A failure closes the cursor, which frees the memory that the unfinished page was charged. */
+  *#pageOf(cursor: Cursor, from: number, to: number): Work<Reply> {
+    try {
+      return yield* cursor.rows.page(from, to);
+    } catch (error) {
+      this.close(cursor);
+      throw error;
     }
   }
 

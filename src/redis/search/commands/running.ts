@@ -39,11 +39,13 @@ export function runJob({ step, host: { state }, writeSet }: Call, job: Job, prog
   // A query that cannot be paused, because the job table is full, gets a whole slice in which to finish.
   const sliceMs = state.jobs.isFull ? SLICE_MS : SLICE_MS / (state.jobs.size + 1);
   const isLate = step === undefined ? writeSet.timer() : state.sliceTimer(sliceMs);
+  // A query that ends within its first slice allocates little, and so is served even if the heap is nearly full.
+  const heapCheckFrom = progress === undefined ? state.clock() + SLICE_MS : -Infinity;
   let isPaused = false;
   try {
     const { done, value } = advance(job.work, () => {
       const nowMs = state.clock();
-      state.checkHeap(nowMs);
+      if (nowMs > heapCheckFrom) state.checkHeap(nowMs);
       return nowMs > job.deadline || isLate();
     });
     if (done === true) return value;

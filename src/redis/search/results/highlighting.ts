@@ -41,15 +41,18 @@ export function* highlighted(
   source: Source,
 ): Work<readonly Reply[]> {
   // Copy the values, because the document's buffers are invalid after a yield. Originals and copies both stay in memory.
-  const bytes = 2 * weightOf(attributes);
+  let bytes = 2 * weightOf(attributes);
   source.snapshot.memory.take(bytes);
   const result = attributes.map((reply): Reply => (Buffer.isBuffer(reply) ? Buffer.from(reply) : reply));
   const termOf = yield* termFinderOf(source);
   for (let at = 0; at < result.length; at += 2) {
     const [name, text] = result.slice(at, at + 2);
     const style = Buffer.isBuffer(name) ? styles.get(name.toString('latin1')) : undefined;
-    if (style !== undefined && Buffer.isBuffer(text))
-      result[at + 1] = yield* styled(text, style, termOf, source.snapshot);
+    if (style !== undefined && Buffer.isBuffer(text)) {
+      const shown = yield* styled(text, style, termOf, source.snapshot);
+      result[at + 1] = shown;
+      bytes += shown.length;
+    }
     yield;
   }
   source.snapshot.memory.release(bytes);

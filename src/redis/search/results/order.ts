@@ -16,6 +16,8 @@ import { type Comparison, sortedPlaces } from './sorting.ts';
  */
 const KEPT_KEYS_SHARE_MIN = 0.01;
 
+const LONG_KEY_BYTES = 4_096;
+
 type KeyAt = (place: number) => Value | undefined;
 
 export interface Page {
@@ -84,7 +86,7 @@ function* sortKeysOf(
   if (field.kind === 'NUMERIC') return indexed;
   if (field.flags.has('SORTABLE')) {
     const isFew = limit.offset + limit.count < rows.length * KEPT_KEYS_SHARE_MIN;
-    return isFew ? indexed : yield* kept(indexed, rows.length, snapshot);
+    return isFew ? keepingLong(indexed, snapshot) : yield* kept(indexed, rows.length, snapshot);
   }
   const load = loaderOf(name, snapshot, isMultiValued);
   const loaded = (row = 0): Value | undefined => load(snapshot.documentOf(row), row);
@@ -102,4 +104,17 @@ function* kept(keyAt: KeyAt, length: number, { memory }: Snapshot): Work<KeyAt> 
     yield;
   }
   return (place) => keys[place];
+}
+
+/** Caches only the long sort keys, since each comparison would otherwise copy them out of the index. */
+function keepingLong(keyAt: KeyAt, { memory }: Snapshot): KeyAt {
+  const long = new Map<number, string>();
+  return (place) => {
+    const key = long.get(place) ?? keyAt(place);
+    if (typeof key === 'string' && key.length > LONG_KEY_BYTES && !long.has(place)) {
+      memory.take(weightOf(key));
+      long.set(place, key);
+    }
+    return key;
+  };
 }
