@@ -30,6 +30,7 @@ const RESTART_MS = 3_000;
 const STOP_MS_MAX = 5_000;
 
 const POLL_MS = 250;
+const ANSWER_MS_MAX = 2_000;
 
 export class LocalCluster {
   readonly #config: ServerConfig;
@@ -61,10 +62,11 @@ export class LocalCluster {
   async #run(): Promise<void> {
     const port = await open(this.#clients, this.#config.port, '--port');
     const httpPort = await open(this.#dashboard, this.#config.httpPort, '--http-port');
+    const places = placesAbove(port);
+    await checkPortsFree(places);
     prepareFolder(this.#config);
     for (const line of greetingOf({ host: HOST, port, httpPort, dir: folderOf(this.#config), hasTls: false }))
       say(line);
-    const places = placesAbove(port);
     await Promise.all(places.map((place) => this.#startMachine(place)));
     await untilSafe(places);
     while (this.#master === undefined) await this.#pollMaster();
@@ -99,18 +101,26 @@ export class LocalCluster {
   async #pollMaster(): Promise<void> {
     await pause(POLL_MS);
     const places = [...this.#alive.keys()];
-    const named = await Promise.all(places.map((place) => masterPortAt(place).catch(() => undefined)));
+    const named = await Promise.all(
+      places.map((place) => Promise.race([masterPortAt(place).catch(() => undefined), pause(ANSWER_MS_MAX)])),
+    );
     const master = [...this.#alive.keys()].find(
       ({ port }) => named.filter((one) => one === port).length >= 2,
     );
-    if (master === undefined || this.#isStopping) return;
-    for (const silent of places.filter((place, at) => place !== master && named[at] === undefined)) {
-      this.#clients.disconnectFrom(silent.port);
-      this.#dashboard.disconnectFrom(silent.httpPort);
-    }
-    if (master === this.#master) return;
+    if (master === undefined || master === this.#master || this.#isStopping) return;
+    const former = this.#master;
     this.#lead(master);
     say(`the master is ${master.name}`);
+    if (former !== undefined && named[places.indexOf(former)] === undefined) await this.#killHung(former);
+  }
+
+  /**
+   * Kills a former master that hangs, so that its clients reconnect. Only disconnecting them would let the server wake
+   * up, and forward their old commands after their newer ones.
+   */
+  async #killHung(place: ServerLocation): Promise<void> {
+    say(`${place.name} does not answer, and is killed`);
+    await this.#alive.get(place)?.kill('SIGKILL');
   }
 
   #lead(master: ServerLocation | undefined): void {
@@ -135,6 +145,15 @@ export class LocalCluster {
 
 const open = (proxy: TcpProxy, port: number, option: string): Promise<number> =>
   bindPort({ host: HOST, port, option }, () => proxy.listen(port));
+
+/** Checks the machines' ports before the first start ties the data folder to them. */
+async function checkPortsFree(places: readonly ServerLocation[]): Promise<void> {
+  for (const port of places.flatMap((place) => [place.port, place.sentinelPort, place.httpPort])) {
+    const probe = new TcpProxy();
+    await open(probe, port, '--port, which needs the nine ports above it too');
+    probe.close();
+  }
+}
 
 /** Resolves when the cluster would survive the loss of any one server. On timeout, rejects with the last error. */
 async function untilSafe(places: readonly ServerLocation[]): Promise<void> {
