@@ -95,6 +95,6 @@ export const search: readonly Bug[] = [
     rule: 'Q15',
     leavesOut: 'A read of a cursor that is evaluated twice loses a page.',
     test: COMMANDS,
-    edits: [{ file: `${SEARCH}/commands/cursors.ts`, find: 'starts.get(token) ?? ', replace: '' }],
+    edits: [{ file: `${SEARCH}/commands/cursors.ts`, find: 'spans.get(token)', replace: 'undefined' }],
   },
 ];

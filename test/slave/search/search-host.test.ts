@@ -254,6 +254,9 @@ describe('a cursor', () => {
       '2',
       '6',
     ]);
+    const page = read('c');
+    slave.say(`FT.CURSOR READ i ${id} COUNT 1`);
+    expect(read('c')).to.equal(page);
   });
 });
 

@@ -34,6 +34,20 @@ interface Opening {
   readonly maxIdleMs: number;
 }
 
+interface Span {
+  readonly from: number;
+  readonly count: number;
+}
+
+interface Page {
+  readonly span: Span;
+  readonly page: Reply;
+}
+
+function* pageOf(rows: Aggregated, span: Span): Work<Page> {
+  return { span, page: yield* rows.page(span.from, Math.min(rows.length, span.from + span.count)) };
+}
+
 export interface Cursor extends Opening {
   readonly id: number;
   readonly memory: MemoryAccount;
@@ -41,10 +55,12 @@ export interface Cursor extends Opening {
   next: number;
   usedAt: number;
   /**
-   * The page offset of each recent read, by the token that identifies the request. A retried read must get the same
+   * The rows of each recent read, by the token that identifies the request. A retried read must get the same
    * page again, rather than skip it.
    */
-  readonly starts: Map<string, number>;
+  readonly spans: Map<string, Span>;
+  /** The page that is being built. It outlives a read that is abandoned, so the next read skips nothing. */
+  unfinished?: Work<Page> | undefined;
 }
 
 export class Cursors {
@@ -80,7 +96,7 @@ export class Cursors {
       memory,
       next: opening.count,
       usedAt: this.#clock(),
-      starts: new Map(),
+      spans: new Map(),
       ...opening,
     });
     return id;
@@ -91,38 +107,36 @@ export class Cursors {
     return cursor !== undefined && this.#isIdle(cursor) ? undefined : cursor;
   }
 
-  /**
-   * Returns the next page and the cursor id (0 at the end). The cursor advances only once the page is complete, so a
-   * read that is abandoned skips nothing.
-   */
+  /** Returns the next page and the cursor id (0 at the end). A failure closes the cursor, so that no page is silently skipped. */
   *read(cursor: Cursor, token: string): Work<Reply> {
-    const { starts, rows, count } = cursor;
-    const start = (): number => starts.get(token) ?? cursor.next;
-    while (true) {
-      const from = start();
-      const to = Math.min(rows.length, from + count);
-      cursor.usedAt = this.#clock();
-      const page = yield* this.#pageOf(cursor, from, to);
-      // Another client may have taken this page while the read was paused.
-      if (from !== start()) continue;
-      cursor.next = Math.max(cursor.next, to);
-      starts.set(token, from);
-      if (starts.size > READS_KEPT) starts.delete(starts.keys().next().value ?? token);
+    cursor.usedAt = this.#clock();
+    let isOpen = false;
+    try {
+      const { page, span } = yield* this.#pageFor(cursor, token);
       // As in RediSearch, only a page that is not full is the last one.
-      if (to - from === count) return [page, cursor.id];
-      this.close(cursor);
-      return [page, 0];
+      isOpen = span.from + span.count <= cursor.rows.length;
+      return [page, isOpen ? cursor.id : 0];
+    } finally {
+      if (!isOpen) this.close(cursor);
     }
   }
 
-  /** A failure closes the cursor, which frees the memory that the unfinished page was charged. */
-  *#pageOf(cursor: Cursor, from: number, to: number): Work<Reply> {
-    try {
-      return yield* cursor.rows.page(from, to);
-    } catch (error) {
-      this.close(cursor);
-      throw error;
+  /** All readers of a cursor work on the same unfinished page, and the one that completes it takes it. */
+  *#pageFor(cursor: Cursor, token: string): Work<Page> {
+    const { spans, rows } = cursor;
+    for (; this.#open.has(cursor.id); yield) {
+      const repeated = spans.get(token);
+      if (repeated !== undefined) return yield* pageOf(rows, repeated);
+      cursor.unfinished ??= pageOf(rows, { from: cursor.next, count: cursor.count });
+      const { done, value } = cursor.unfinished.next();
+      if (done !== true) continue;
+      cursor.unfinished = undefined;
+      cursor.next += value.span.count;
+      spans.set(token, value.span);
+      if (spans.size > READS_KEPT) spans.delete(spans.keys().next().value ?? token);
+      return value;
     }
+    throw searchError('Cursor not found');
   }
 
   close({ id, memory }: Cursor): void {
