@@ -7,9 +7,9 @@ import { counted } from '../../common/text/amounts.ts';
 import { type CatalogItem, itemsIn } from '../../redis/rdb/indexes/catalog-item.ts';
 import { nameText } from '../apply/apply-error.ts';
 import type { Context } from '../context.ts';
-import { areEqual, byTitle, changesBetween, titleOf } from './differences.ts';
+import { areEqual, byTitle, changesBetween, titleOf, isIndex } from './differences.ts';
 import { Misfits } from '../misfits.ts';
-import { fitting } from './fitness.ts';
+import { fitting, withoutSkipped } from './fitness.ts';
 import { lacksSearch } from './remote-catalog.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 
@@ -48,13 +48,30 @@ export async function loadCatalog(
   if (misfits.count > 0) return misfits.text;
   const before = (await catalogOf(context)) ?? [];
   const known = byTitle(before);
-  const conflict = items.find(
+  const conflicts = items.filter(
     (item) => item.kind !== 'setting' && !areEqual(item, known.get(titleOf(item)) ?? item),
   );
+  const [conflict] = conflicts;
   if (merge === undefined && conflict !== undefined)
     return `the cluster has another ${titleOf(conflict)}: --merge keep leaves it as it is, --merge replace overwrites it`;
-  const after = [...byTitle(merge === 'keep' ? [...items, ...before] : [...before, ...items]).values()];
+  const after = [
+    ...byTitle(
+      merge === 'keep' ? [...withoutKept(context, items, conflicts), ...before] : [...before, ...items],
+    ).values(),
+  ];
   return runAll(context, changesBetween(before, after));
+}
+
+/** Reports the conflicts of `--merge keep`. Aliases of those indexes are left out, since they would lead to different indexes. */
+function withoutKept(
+  { world }: Context,
+  items: readonly CatalogItem[],
+  conflicts: readonly CatalogItem[],
+): readonly CatalogItem[] {
+  for (const item of conflicts)
+    world.complain(`not restored: the cluster keeps its different ${titleOf(item)}`);
+  const kept = new Set(conflicts.filter(isIndex).map(({ name }) => name));
+  return withoutSkipped(items, (index) => kept.has(index));
 }
 
 async function runAll(

@@ -64,6 +64,10 @@ describe('search indexes', function () {
     await client('backup', '--exact', file);
     await call(server, 'FLUSHALL', 'FT.CREATE jobs SCHEMA x TAG');
     expect((await server.client('restore', file)).err).to.include('has another search index "jobs"');
+    expect((await server.client('restore', '--merge', 'keep', file)).err).to.include(
+      'keeps its different search index "jobs"',
+    );
+    expect(String(await call(server, 'FT._CATALOG'))).not.to.match(/ALIAS\w+,[^,]+,jobs/);
     await client('restore', '--merge', 'replace', file);
     await expectAllAt(server);
   });
