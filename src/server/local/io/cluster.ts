@@ -102,7 +102,9 @@ export class LocalCluster {
     await pause(POLL_MS);
     const places = [...this.#alive.keys()];
     const named = await Promise.all(
-      places.map((place) => Promise.race([masterPortAt(place).catch(() => undefined), pause(ANSWER_MS_MAX)])),
+      places.map((place) =>
+        Promise.race([masterPortAt(place).catch(() => undefined), pause(ANSWER_MS_MAX, 'silent')]),
+      ),
     );
     const master = [...this.#alive.keys()].find(
       ({ port }) => named.filter((one) => one === port).length >= 2,
@@ -111,7 +113,7 @@ export class LocalCluster {
     const former = this.#master;
     this.#lead(master);
     say(`the master is ${master.name}`);
-    if (former !== undefined && named[places.indexOf(former)] === undefined) await this.#killHung(former);
+    if (former !== undefined && named[places.indexOf(former)] === 'silent') await this.#killHung(former);
   }
 
   /**
