@@ -372,6 +372,7 @@ describe('the right to an index', () => {
       'FT.ALIASADD a i',
       'FT.ALTER i SCHEMA ADD m TAG',
       'FT.CREATE j SCHEMA n TAG',
+      'FT.CONFIG SET MAXSEARCHRESULTS 0',
     ];
     expect(changes.filter((line) => isAllowed('+@all %R~*', line))).to.deep.equal([]);
     expect(isAllowed('+@all ~x*', "EVAL return(redis.call('FT.SEARCH','i','*')) 0")).to.equal(false);

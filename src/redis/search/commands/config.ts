@@ -11,6 +11,7 @@ import { searchError, unsupported } from '../errors.ts';
 import { SEARCH_SETTINGS_PRESET, type SearchSettings } from '../settings.ts';
 import { type Call, type SearchCommand, wordAt } from './call.ts';
 import { CURSORS_MAX } from './cursors.ts';
+import { checkAccess } from './target.ts';
 
 const UNLIMITED = -1;
 
@@ -68,6 +69,8 @@ function get(settings: SearchSettings, wanted: string): Reply {
 
 function set(call: Call, name: string): Reply {
   const { args, writeSet } = call;
+  // The settings change the results of every index.
+  checkAccess(call, { prefixes: [''] }, 'write');
   const fixed = FIXED.get(name);
   if (args.length < 4) throw searchError('Expected an argument, but none provided');
   if (fixed === wordAt(call, 3).toLowerCase()) return OK;
