@@ -211,7 +211,7 @@ describe('the data browser', function () {
       expect(await data.refusal()).to.match(/changed since it was loaded/);
       await data.row('meanwhile').click();
       await data.fill({ Field: 'binary' });
-      expect(await data.refusal()).to.match(/such a field already/);
+      expect(await data.refusal()).to.match(/This field already exists/);
       expect(await redis.hget('mixed', 'short')).to.equal('meanwhile');
     });
 
