@@ -123,7 +123,7 @@ async function make(
       if (!mayBeginAnew) throw error;
       // A pipe cannot be truncated, so a retry would append a second dump to the partial first one.
       if (sink.truncate === undefined || tries === TRIES)
-        throw new RefusedError('TRYAGAIN', 'a partition changed its owner while it was read: begin again');
+        throw new RefusedError('TRYAGAIN', 'a partition changed its owner while it was read: try again');
     }
   }
 }
