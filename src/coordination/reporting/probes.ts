@@ -84,11 +84,22 @@ export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): P
     whyNoSecond(state, machines) ??
     whySick(state) ??
     whyInDoubt(state, contacts) ??
-    firstOf(own?.slaves ?? [], (slave) => whyIncomplete(state, slave)) ??
+    firstOf(awaitedSlavesOf(state, own), (slave) => whyIncomplete(state, slave)) ??
     whyUnsettled(state) ??
     whyNeeded(state, contacts, machines.map(domainOf)) ??
     whyIndexing(state);
   return why && phrase`${why}${downPhrase(state, contacts)}`;
+}
+
+/**
+ * The slaves that must have caught up before a machine's probe passes. A `piazza-server` does not wait for other dead
+ * slaves with its source address: they may belong to removed machines on the same host, or behind the same NAT.
+ */
+function awaitedSlavesOf({ view }: State, machine: Machine | undefined): readonly SlaveId[] {
+  const { servers = [], slaves = [] } = machine ?? {};
+  const beside = servers[0]?.beside;
+  if (beside === undefined) return slaves;
+  return slaves.filter((slave) => slave === beside || view.slaves.get(slave)?.stage !== 'dead');
 }
 
 /** Why it is not safe to lose all machines of any one zone (Z4). */
