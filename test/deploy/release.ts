@@ -6,6 +6,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import type { Status } from '../../src/common/message/admin.ts';
+import type { ManualStep } from '../support/manual-step.ts';
 import { pause, until } from '../support/processes/program.ts';
 import { runTool, toolOutput } from '../support/processes/tools.ts';
 import { api, kubectl } from './control-plane.ts';
@@ -84,16 +85,29 @@ export class Release {
     say(`${values} is refused: ${err.trim().replace(/^.*?\): /, '')}`);
   }
 
-  /** In the first pod. */
-  client(...words: readonly string[]): Promise<string> {
-    const tls = this.#isTls ? ['--tls', '--tls-ca', '/etc/piazza/tls/ca.crt'] : [];
-    return this.kubelet
-      .podOf('piazza-0')
-      .exec(['piazza-client', '--connect', `${SERVICE_HOST}:6379`, ...tls, ...words]);
+  /** Runs a command of the manual, and expects the output that the page shows. */
+  async follow({ line, args, output }: ManualStep): Promise<string> {
+    const printed = await (line.startsWith('helm ') ? toolOutput('helm', args) : this.#kubectl(args));
+    expect(printed, `${line}\n${printed}`).to.match(output);
+    return printed;
   }
 
   async status(): Promise<Status> {
-    return JSON.parse(await this.client('status', '--json'));
+    return JSON.parse(
+      await this.#exec('piazza-0', ['piazza-client', '--connect', 'piazza:6379', 'status', '--json']),
+    );
+  }
+
+  /** `kubectl exec POD -- …` needs a real kubelet, so the stand-in runs that command itself. */
+  #kubectl(args: readonly string[]): Promise<string> {
+    return args[0] === 'exec' ? this.#exec(args[1], args.slice(3)) : kubectl(args.join(' '));
+  }
+
+  /** The pods and the certificate know the Service only by its full name. */
+  #exec(pod: string, words: readonly string[]): Promise<string> {
+    const tls = this.#isTls ? ['--tls', '--tls-ca', '/etc/piazza/tls/ca.crt'] : [];
+    const service = [`${SERVICE_HOST}:6379`, ...tls];
+    return this.kubelet.podOf(pod).exec(words.flatMap((word) => (word === 'piazza:6379' ? service : word)));
   }
 
   /** Waits until the controller has nothing left to do, and the cluster is safe. */

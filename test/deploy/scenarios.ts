@@ -4,6 +4,8 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
+import type { Status } from '../../src/common/message/admin.ts';
+import { manualStep } from '../support/manual-step.ts';
 import { pause } from '../support/processes/program.ts';
 import { toolOutput } from '../support/processes/tools.ts';
 import { kubectl } from './control-plane.ts';
@@ -12,6 +14,9 @@ import { type Release, say, slowly } from './release.ts';
 
 /** Longer than a hook takes if it finds no reason to wait. */
 const HOOK_MS = 25_000;
+
+const REMOVING = 'kubernetes.md#Removing machines';
+const REPLACING = 'kubernetes.md#Replacing a machine';
 
 export async function growFromOne(release: Release): Promise<void> {
   await release.refuses('machines=3', /only replica.*machines=1,options.replicas=3/);
@@ -70,17 +75,27 @@ async function resize(release: Release): Promise<void> {
   await release.check('five machines', { stops: [2, 1, 0], isSmooth: true });
   await release.refuses('machines=3', /several at once.*machines=3,leaving=2/);
   await release.refuses('machines=4', /several at once.*machines=4,leaving=1/);
-  await release.upgrade('machines=3,leaving=2');
+  await removeTwo(release);
+}
+
+async function removeTwo(release: Release): Promise<void> {
+  const wait = async (): Promise<void> => {
+    for (const command of ['rollout', '/safez']) await release.follow(manualStep(REMOVING, command));
+  };
+  await release.follow(manualStep(REMOVING, 'leaving=2'));
   await release.refuses('leaving=1', /still under way/);
+  await wait();
   await release.check('two are leaving', { stops: [4, 3, 2, 1, 0], isSmooth: true });
   await release.refuses('leaving=0', /several at once/);
   for (const leaving of [1, 0]) {
-    await release.upgrade(`leaving=${leaving}`);
+    await release.follow(manualStep(REMOVING, `leaving=${leaving}`));
+    await wait();
     await release.check(`${3 + leaving} pods`, { stops: [3 + leaving], isSmooth: true });
   }
-  for (const { id, state } of (await release.status()).slaves)
-    if (state === 'dead') await release.client('forget', id);
-  await kubectl('delete pvc data-piazza-3 data-piazza-4');
+  const { slaves }: Status = JSON.parse(await release.follow(manualStep(REMOVING, 'status --json')));
+  for (const { id, state } of slaves)
+    if (state === 'dead') await release.follow(manualStep(REMOVING, 'forget', { ID: id }));
+  await release.follow(manualStep(REMOVING, 'delete pvc'));
   expect((await release.status()).slaves).to.have.length(3);
 }
 
@@ -96,8 +111,15 @@ async function raiseTooFar(release: Release): Promise<void> {
 
 async function replace(release: Release): Promise<void> {
   const startNode = await release.kubelet.loseNodeOf('piazza-0');
-  await kubectl('delete pvc/data-piazza-0 pod/piazza-0 --wait=false');
-  await pause(2_000).then(startNode);
+  const node = await kubectl('get pod piazza-0 --output=jsonpath={.spec.nodeName}');
+  await release.follow(manualStep(REPLACING, 'delete node', { NAME: node }));
+  // The first pod is the hardest to replace, since it could found a new cluster.
+  const first = { 'pvc/data-piazza-1': 'pvc/data-piazza-0', 'pod/piazza-1': 'pod/piazza-0' };
+  await Promise.all([
+    release.follow(manualStep(REPLACING, 'delete pvc', first)),
+    pause(2_000).then(startNode),
+  ]);
+  await release.follow(manualStep(REPLACING, '/safez', { 'piazza-0': 'piazza-1' }));
   await release.check('the first machine is replaced, with an empty volume', { stops: [] });
 }
 
