@@ -109,7 +109,6 @@ export class Cursors {
 
   /** Returns the next page and the cursor id (0 at the end). A failure closes the cursor, so that no page is silently skipped. */
   *read(cursor: Cursor, token: string): Work<Reply> {
-    cursor.usedAt = this.#clock();
     let isOpen = false;
     try {
       const { page, span } = yield* this.#pageFor(cursor, token);
@@ -125,6 +124,7 @@ export class Cursors {
   *#pageFor(cursor: Cursor, token: string): Work<Page> {
     const { spans, rows } = cursor;
     for (; this.#open.has(cursor.id); yield) {
+      cursor.usedAt = this.#clock();
       const repeated = spans.get(token);
       if (repeated !== undefined) return yield* pageOf(rows, repeated);
       cursor.unfinished ??= pageOf(rows, { from: cursor.next, count: cursor.count });

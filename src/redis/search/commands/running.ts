@@ -12,8 +12,14 @@ import { advance } from '../work.ts';
 import type { Call } from './call.ts';
 import type { Job } from './jobs.ts';
 
-/** The time slice that all running queries share in each event-loop turn. Other clients wait about this long. */
+/** The time slice that the running queries share in each event-loop turn, while other clients wait. */
 export const SLICE_MS = 4;
+
+/**
+ * The least share of a query, however many are running. With less, ordinary queries would be paused too, fill the job
+ * table, and starve the long ones.
+ */
+const SHARE_MS_MIN = 1;
 
 /** The time limit of a query without TIMEOUT. While a query runs, its snapshot keeps the store from reusing space. */
 export const QUERY_MS_MAX = 300_000;
@@ -37,8 +43,9 @@ export const TOO_SLOW = new Refusal(
 /** `progress`: the name of the job, if it was paused before. */
 export function runJob({ step, host: { state }, writeSet }: Call, job: Job, progress?: string): Reply {
   // A query that cannot be paused, because the job table is full, gets a whole slice in which to finish.
-  const sliceMs = state.jobs.isFull ? SLICE_MS : SLICE_MS / (state.jobs.size + 1);
-  const isLate = step === undefined ? writeSet.timer() : state.sliceTimer(sliceMs);
+  const sliceMs = state.jobs.isFull ? SLICE_MS : Math.max(SHARE_MS_MIN, SLICE_MS / (state.jobs.size + 1));
+  const isLate: (nowMs: number) => boolean =
+    step === undefined ? writeSet.timer() : state.sliceTimer(sliceMs);
   // A query that ends within its first slice allocates little, and so is served even if the heap is nearly full.
   const heapCheckFrom = progress === undefined ? state.clock() + SLICE_MS : -Infinity;
   let isPaused = false;
@@ -46,7 +53,7 @@ export function runJob({ step, host: { state }, writeSet }: Call, job: Job, prog
     const { done, value } = advance(job.work, () => {
       const nowMs = state.clock();
       if (nowMs > heapCheckFrom) state.checkHeap(nowMs);
-      return nowMs > job.deadline || isLate();
+      return nowMs > job.deadline || isLate(nowMs);
     });
     if (done === true) return value;
     if (state.clock() > job.deadline) throw TIMED_OUT;

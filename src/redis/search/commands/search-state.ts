@@ -49,10 +49,10 @@ export class SearchState {
   }
 
   /** Starts a time slice, and returns a function that says whether the slice is over. */
-  sliceTimer(ms: number): () => boolean {
+  sliceTimer(ms: number): (nowMs?: number) => boolean {
     const end = this.clock() + ms;
     let steps = 0;
-    return () => (steps += 1) > this.#sliceSteps || this.clock() >= end;
+    return (nowMs = this.clock()) => (steps += 1) > this.#sliceSteps || nowMs >= end;
   }
 
   /** Drops idle jobs and cursors. Must be called periodically. */
