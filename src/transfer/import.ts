@@ -142,10 +142,10 @@ class Load {
    * the import must stop.
    */
   async #loadCatalog(): Promise<boolean> {
-    const refusal = await loadCatalog(this.#context, this.#catalog.splice(0), 'replace');
-    if (refusal !== undefined)
-      this.#complaint = `ends a run of "search" lines, one of which was refused: ${refusal}`;
-    return refusal === undefined;
+    const loaded = await loadCatalog(this.#context, this.#catalog.splice(0), 'replace');
+    if (typeof loaded !== 'string') return true;
+    this.#complaint = `ends a run of "search" lines, one of which was refused: ${loaded}`;
+    return false;
   }
 
   /** Passes one line's records to the loader. Returns false if the import must stop. */

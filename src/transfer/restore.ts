@@ -85,7 +85,7 @@ export class Restore {
   /** The number of keys and libraries that the check has found fit to be restored. */
   #fit = 0;
   readonly #libraries = new DumpedLibraries();
-  /** The search indexes that the check has found fit. */
+  /** The search indexes that the check has found fit, and later those that were loaded. */
   #catalog: readonly CatalogItem[] = [];
   #leftOut = 0;
   /** Caches whether the cluster has each database. */
@@ -120,8 +120,7 @@ export class Restore {
       return false;
     }
     const refusal =
-      (await loadCatalog(this.#context, this.#catalog, options.merge)) ??
-      (await this.#libraries.load(this.#context, options.merge));
+      (await this.#loadCatalog(options)) ?? (await this.#libraries.load(this.#context, options.merge));
     if (refusal !== undefined) {
       this.#context.world.complain(`${refusal}; no key was restored`);
       return false;
@@ -230,6 +229,14 @@ export class Restore {
     if (items.length === 0 || match !== undefined || isStringsOnly) return;
     const partitions = this.#isWithoutCluster ? 1 : await partitionsOf(this.#context);
     this.#catalog = fitting(items, partitions, misfits);
+  }
+
+  /** Returns why the search indexes cannot be loaded, if they cannot. */
+  async #loadCatalog({ merge }: RestoreOptions): Promise<string | undefined> {
+    const loaded = await loadCatalog(this.#context, this.#catalog, merge);
+    if (typeof loaded === 'string') return loaded;
+    this.#catalog = loaded;
+    return undefined;
   }
 
   #withIndexes(keys: number): string {

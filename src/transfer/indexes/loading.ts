@@ -33,33 +33,31 @@ export async function catalogOf({ cluster, call }: Context): Promise<readonly Ca
 }
 
 /**
- * Loads the items, or returns why that failed. `merge` says what to do if the cluster has an item with a different
- * definition.
+ * Loads the items, and returns those that the cluster then has, or why that failed. `merge` says what to do if the
+ * cluster has an item with a different definition.
  */
 export async function loadCatalog(
   context: Context,
   items: readonly CatalogItem[],
   merge: 'keep' | 'replace' | undefined,
-): Promise<string | undefined> {
-  if (items.length === 0) return undefined;
+): Promise<readonly CatalogItem[] | string> {
+  if (items.length === 0) return items;
   // Validate first, so that no index is dropped for a definition that the cluster would refuse.
   const misfits = new Misfits();
   fitting(items, 1, misfits);
   if (misfits.count > 0) return misfits.text;
   const before = (await catalogOf(context)) ?? [];
   const known = byTitle(before);
-  const conflicts = items.filter(
-    (item) => item.kind !== 'setting' && !areEqual(item, known.get(titleOf(item)) ?? item),
-  );
+  // A new index would take over the queries of an alias with its name.
+  const rivalOf = (item: CatalogItem): CatalogItem =>
+    known.get(titleOf(item)) ?? known.get(titleOf({ ...item, kind: 'alias' })) ?? item;
+  const conflicts = items.filter((item) => item.kind !== 'setting' && !areEqual(item, rivalOf(item)));
   const [conflict] = conflicts;
   if (merge === undefined && conflict !== undefined)
-    return `the cluster has another ${titleOf(conflict)}: --merge keep leaves it as it is, --merge replace overwrites it`;
-  const after = [
-    ...byTitle(
-      merge === 'keep' ? [...withoutKept(context, items, conflicts), ...before] : [...before, ...items],
-    ).values(),
-  ];
-  return runAll(context, changesBetween(before, after));
+    return `the cluster has another ${titleOf(rivalOf(conflict))}: --merge keep leaves it as it is, --merge replace overwrites it`;
+  const loaded = merge === 'keep' ? withoutKept(context, items, conflicts) : items;
+  const after = byTitle(merge === 'keep' ? [...loaded, ...before] : [...before, ...loaded]);
+  return (await runAll(context, changesBetween(before, [...after.values()]))) ?? loaded;
 }
 
 /** Reports the conflicts of `--merge keep`. Aliases of those indexes are left out, since they would lead to different indexes. */

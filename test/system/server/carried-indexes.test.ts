@@ -64,12 +64,20 @@ describe('search indexes', function () {
     await client('backup', '--exact', file);
     await call(server, 'FLUSHALL', 'FT.CREATE jobs SCHEMA x TAG');
     expect((await server.client('restore', file)).err).to.include('has another search index "jobs"');
-    expect((await server.client('restore', '--merge', 'keep', file)).err).to.include(
-      'keeps its different search index "jobs"',
-    );
+    const kept = await server.client('restore', '--merge', 'keep', file);
+    expect(kept.err).to.include('keeps its different search index "jobs"');
+    expect(kept.out).to.include('and 1 search index,');
     expect(String(await call(server, 'FT._CATALOG'))).not.to.match(/ALIAS\w+,[^,]+,jobs/);
     await client('restore', '--merge', 'replace', file);
     await expectAllAt(server);
+  });
+
+  it('do not hide an alias of the same name unless told to', async () => {
+    await client('backup', '--exact', file);
+    await call(server, 'FLUSHALL', 'FT.CREATE jobs2 SCHEMA x TAG', 'FT.ALIASADD jobs jobs2');
+    expect((await server.client('restore', file)).err).to.include('has another search alias "jobs"');
+    await server.client('restore', '--merge', 'keep', file);
+    expect(await call(server, 'FT._LIST')).to.deep.equal(['jobs2', 'notes']);
   });
 
   it('come back from an export', async () => {
