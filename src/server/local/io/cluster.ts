@@ -39,6 +39,8 @@ export class LocalCluster {
   readonly #alive = new Map<ServerLocation, Server>();
   readonly #clients = new TcpProxy();
   readonly #dashboard = new TcpProxy();
+  /** The machines that have been the master since their start, and so may have clients of `--port`. */
+  readonly #withClients = new Set<ServerLocation>();
   #master: ServerLocation | undefined;
   #isStopping = false;
 
@@ -86,6 +88,7 @@ export class LocalCluster {
 
   async #onClosed(place: ServerLocation): Promise<void> {
     this.#alive.delete(place);
+    this.#withClients.delete(place);
     if (place === this.#master) this.#lead(undefined);
     // Yield once. If the server could not start at all, `#isStopping` is set meanwhile, and no restart is announced.
     await pause(0);
@@ -109,11 +112,14 @@ export class LocalCluster {
     const master = [...this.#alive.keys()].find(
       ({ port }) => named.filter((one) => one === port).length >= 2,
     );
-    if (master === undefined || master === this.#master || this.#isStopping) return;
-    const former = this.#master;
-    this.#lead(master);
-    say(`the master is ${master.name}`);
-    if (former !== undefined && named[places.indexOf(former)] === 'silent') await this.#killHung(former);
+    if (master === undefined || this.#isStopping) return;
+    if (master !== this.#master) {
+      this.#lead(master);
+      this.#withClients.add(master);
+      say(`the master is ${master.name}`);
+    }
+    for (const place of this.#withClients)
+      if (place !== master && named[places.indexOf(place)] === 'silent') await this.#killHung(place);
   }
 
   /**
