@@ -80,8 +80,8 @@ const VERSION = 1;
 const LEAD_BYTES = 2;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
-// These ranges match the constructors in `ids.ts`. The constructors are not called here, because they prepare an error
-// message for each value.
+// The codecs of ids check the same ranges as the constructors in `ids.ts`. They do not call the constructors, which
+// prepare an error message for each value.
 const epoch = named(integer(0, U48_MAX), (value) => value as Epoch);
 const partition = named(integer(0, SLOTS - 1), (value) => value as Partition);
 const seq = integer(0, U48_MAX);

@@ -238,7 +238,7 @@ export class Observer {
           ['piazza_records_applied', sumOf('appliedRecords')],
         ],
       ],
-      // These key counts are summed from the slaves' last reports, so they may lag. DBSIZE gives the exact count.
+      // INFO's key counts are summed from the slaves' last reports, so they may lag. DBSIZE gives the exact count.
       keyspaceSection(
         withExpiring(
           keyspaceOf(slaves),

@@ -36,6 +36,19 @@ export class MemoryAccount {
     this.#bytes += bytes;
   }
 
+  /**
+   * Returns a function that is told the size of each of several things that exist one at a time, such as a query's open
+   * document. The account is charged only for the largest.
+   */
+  peakMeter(): (bytes: number) => void {
+    let peak = 0;
+    return (bytes) => {
+      if (bytes <= peak) return;
+      this.take(bytes - peak);
+      peak = bytes;
+    };
+  }
+
   release(bytes: number): void {
     this.#pool.bytes -= bytes;
     this.#bytes -= bytes;

@@ -72,7 +72,7 @@ function parseParameter(args: Arguments, algorithm: Algorithm): Partial<Paramete
       return { efRuntime: args.integer(subject, 1) };
     case 'EPSILON':
       return { epsilon: parseEpsilon(args, subject) };
-    // These two parameters are ignored: they are only memory allocation hints for RediSearch.
+    // INITIAL_CAP and BLOCK_SIZE are ignored: they are only memory allocation hints for RediSearch.
     case 'INITIAL_CAP':
     case 'BLOCK_SIZE':
       args.integer(subject, name === 'BLOCK_SIZE' ? 1 : 0);

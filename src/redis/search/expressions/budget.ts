@@ -20,15 +20,13 @@ export const OPERATION_BYTES = 32;
 const LOADING_BYTES = 1024;
 
 export class Budget {
-  readonly #memory: MemoryAccount | undefined;
+  readonly #reserve: ((bytes: number) => void) | undefined;
   readonly #resultMibMax: number;
   #stepBytes = 0;
   #resultBytes = 0;
-  /** The peak memory of any result so far. The next result reuses this reservation. */
-  #takenBytes = 0;
 
   constructor(memory: MemoryAccount | undefined, resultMibMax = RESULT_MIB_MAX) {
-    this.#memory = memory;
+    this.#reserve = memory?.peakMeter();
     this.#resultMibMax = resultMibMax;
   }
 
@@ -39,14 +37,9 @@ export class Budget {
   spend(bytes: number): void {
     noteProgress();
     this.#resultBytes += bytes;
-    if (this.#resultBytes > this.#takenBytes) this.#take();
-  }
-
-  #take(): void {
     if (this.#resultBytes > this.#resultMibMax * 2 ** 20)
       throw searchError(`LIMIT computing one result may read and allocate at most ${this.#resultMibMax} MiB`);
-    this.#memory?.take(this.#resultBytes - this.#takenBytes);
-    this.#takenBytes = this.#resultBytes;
+    this.#reserve?.(this.#resultBytes);
   }
 
   /** Counts bytes towards the next yield only. Their memory is accounted for elsewhere. */

@@ -70,12 +70,7 @@ export class Moment {
       yield;
     }
     const { bits: visible, count, totalLength } = this.#rows;
-    // A query has one document open at a time, so it is charged for the largest one.
-    let reserved = 0;
-    const reserve = (bytes: number): void => {
-      memory.take(Math.max(0, bytes - reserved));
-      reserved = Math.max(reserved, bytes);
-    };
+    const reserve = memory.peakMeter();
     return {
       definition,
       fields,

@@ -29,6 +29,8 @@ interface Place {
 
 const partOf = (bytes: Buffer): Part => ({ bytes, from: 0, to: bytes.length });
 
+const hashOf = ({ bytes, from, to }: Part): number => finalise(fnv1aOfBytes(bytes, from, to));
+
 export class Dictionary {
   readonly #memory: MemoryAccount;
   readonly #texts: Texts;
@@ -64,12 +66,14 @@ export class Dictionary {
 
   addBytes(bytes: Buffer, from: number, to: number): number {
     const part = { bytes, from, to };
-    const found = this.#find(part);
-    return typeof found === 'number' ? found : this.#insert(part, found);
+    const hash = hashOf(part);
+    const found = this.#find(part, hash);
+    return typeof found === 'number' ? found : this.#insert(part, hash, found);
   }
 
   idOf(text: string): number | undefined {
-    const found = this.#find(partOf(bytesOfText(text)));
+    const part = partOf(bytesOfText(text));
+    const found = this.#find(part, hashOf(part));
     return typeof found === 'number' ? found : undefined;
   }
 
@@ -100,8 +104,8 @@ export class Dictionary {
   }
 
   /** Returns the id of a text, or its insertion point if the text is absent. */
-  #find(part: Part): number | Place {
-    const slot = this.#slotOf(part);
+  #find(part: Part, hash: number): number | Place {
+    const slot = this.#slotOf(hash);
     const cached = (this.#cache[slot] ?? 0) - 1;
     if (cached >= 0 && this.#texts.compare(cached, part, 0) === 0) return cached;
     const place = this.#placeOf(part);
@@ -141,7 +145,7 @@ export class Dictionary {
     return ~low;
   }
 
-  #insert(part: Part, place: Place): number {
+  #insert(part: Part, hash: number, place: Place): number {
     const page = this.#pages[place.page] ?? this.#addPage(0);
     const id = this.#texts.add(part);
     page.ids.copyWithin(place.at + 1, place.at, page.length);
@@ -149,12 +153,12 @@ export class Dictionary {
     page.length += 1;
     if (page.length === PAGE_LENGTH) this.#split(page, place.page);
     if (4 * id >= this.#cache.length && this.#cache.length < CACHE_LENGTH_MAX) this.#growCache();
-    this.#cache[this.#slotOf(part)] = id + 1;
+    this.#cache[this.#slotOf(hash)] = id + 1;
     return id;
   }
 
-  #slotOf({ bytes, from, to }: Part): number {
-    return finalise(fnv1aOfBytes(bytes, from, to)) & (this.#cache.length - 1);
+  #slotOf(hash: number): number {
+    return hash & (this.#cache.length - 1);
   }
 
   /**

@@ -43,7 +43,7 @@ const READERS: ReadonlyMap<string, Reader> = new Map([
   ['QUANTILE', readQuantile],
   ['FIRST_VALUE', readFirstValue],
   ['RANDOM_SAMPLE', readRandomSample],
-  // These two reducers are internal to the shards of a RediSearch cluster.
+  // HLL and HLL_SUM are internal to the shards of a RediSearch cluster.
   ['HLL', refused],
   ['HLL_SUM', refused],
 ]);
