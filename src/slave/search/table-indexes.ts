@@ -15,7 +15,7 @@ export interface TableIndexes {
   readonly catalog: Map<Key, Entry>;
   /** The physical number of logical database 0 (SWAPDB changes it) when the indexes were created. */
   readonly database: number;
-  /** The indexes whose creation or change is not committed yet (`SearchState.created`). */
+  /** The indexes whose creation is not committed yet (`SearchState.created`). */
   readonly created: Set<string>;
 }
 

@@ -51,8 +51,8 @@ export const search: readonly Bug[] = [
     edits: [
       {
         file: `${SEARCH}/commands/queries.ts`,
-        find: 'index?.isNew === true',
-        replace: 'index !== undefined',
+        find: 'isNew && contents.live.count',
+        replace: '(isNew || true) && contents.live.count',
       },
     ],
   },

@@ -144,17 +144,27 @@ describe('the indexes of a table', () => {
     });
   });
 
-  it('show the progress of a new index, but let FT.INFO wait for any other build', () => {
-    const slave = new SearchingSlave();
-    expect(figureIn(slave.say(...documents(40), CREATE, 'FT.INFO i').at(-1), ' indexing')).to.equal('1');
+  it('show the progress of a new index over many documents, but let FT.INFO wait for any other build', () => {
+    const slave = new SearchingSlave({ sliceSteps: 50 });
+    slave.write(...documents(1_500));
+    expect(figureIn(slave.say(CREATE, 'FT.INFO i')[1], ' indexing')).to.equal('1');
     expect(slave.say(COUNT, 'SWAPDB 0 1', COUNT, 'SWAPDB 0 1')).to.deep.equal([
-      '*1 :40',
+      '*1 :1500',
       '+OK',
       '*1 :0',
       '+OK',
     ]);
     expect(indexReportsOf(slave.state)[0].state).to.equal('building');
-    expect(figureIn(slave.say('FT.INFO i')[0], 'num_docs')).to.equal('40');
+    expect(figureIn(slave.say('FT.INFO i')[0], 'num_docs')).to.equal('1500');
+    expect(figureIn(slave.say('FT.ALTER i SCHEMA ADD t TAG', 'FT.INFO i')[1], 'num_docs')).to.equal('1500');
+  });
+
+  it('count what was written since FT.CREATE, while the build still passes over other keys', () => {
+    const slave = new SearchingSlave({ sliceSteps: 50 });
+    slave.write(...documents(1_500).map((line) => line.replace('d:', 'other:')));
+    slave.write(CREATE);
+    slave.write(...documents(1_200));
+    expect(figureIn(slave.say('FT.INFO i')[0], 'num_docs')).to.equal('1200');
   });
 
   for (const count of [2, 2_500])

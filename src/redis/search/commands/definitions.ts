@@ -33,7 +33,6 @@ const EXISTS = searchError('Index already exists');
 const ALL_KEYS = { prefixes: [''] };
 
 function define({ writeSet, host }: Call, definition: Definition): void {
-  const { created } = host.state;
   const words = wordsOf(definition);
   // Check that the stored command parses. Every replica parses it on commit, and would crash on an error.
   parseDefinition(words);
@@ -41,8 +40,6 @@ function define({ writeSet, host }: Call, definition: Definition): void {
   // Create the table's `Indexes` object now, so that it records the order of the writes that are committed together
   // with this definition (Q14).
   host.indexesFor(writeSet);
-  if (created.size >= CREATED_MAX) created.clear();
-  created.add(definition.name);
 }
 
 const exists = (call: Call): boolean => call.writeSet.find(definitionKeyOf(wordAt(call, 1))) !== undefined;
@@ -55,6 +52,9 @@ export const ftCreate: SearchCommand = (call) => {
   // The new index would shadow an alias of the same name, so require write access to that alias's index.
   targetOf(call, wordAt(call, 1), 'write');
   define(call, definition);
+  const { created } = call.host.state;
+  if (created.size >= CREATED_MAX) created.clear();
+  created.add(definition.name);
   return OK;
 };
 

@@ -18,6 +18,7 @@ import { type Cursor, CURSORS_MAX } from './cursors.ts';
 import { jobOf, momentOf, runQuery } from './querying.ts';
 import { QUERY_MS_MAX, runJob } from './running.ts';
 import { checkAccess, type Target, queried } from './target.ts';
+import type { SearchIndex } from '../index/search-index.ts';
 
 function noteUse({ index }: Target, dialect?: number): void {
   if (index === undefined) return;
@@ -98,9 +99,15 @@ export const ftTagvals: SearchCommand = (call) => {
   });
 };
 
+/** With so many documents that are older than their index, RediSearch's `num_docs` is incomplete for a while, too. */
+const LONG_BUILD_DOCUMENTS = 1_000;
+
+const showsProgress = ({ isNew, contents }: SearchIndex): boolean =>
+  isNew && contents.live.count >= LONG_BUILD_DOCUMENTS;
+
 /**
  * FT.INFO waits until the index is built, since applications derive new key names from `num_docs`, and a partial count
- * would make them reuse names. If a client has just created or altered the index, it reports the progress instead
+ * would make them reuse names. Only for a new index over many existing documents does it report the progress instead
  * (Q10).
  */
 export const ftInfo: SearchCommand = (call) => {
@@ -109,8 +116,9 @@ export const ftInfo: SearchCommand = (call) => {
   const { index } = target;
   const moment = momentOf(call, target);
   if (!(moment instanceof Moment)) {
-    const progress = index?.isNew === true ? host.indexesFor(writeSet)?.progressOf(index) : undefined;
-    if (index === undefined || progress === undefined) return moment;
+    if (index === undefined || !showsProgress(index)) return moment;
+    const progress = host.indexesFor(writeSet)?.progressOf(index);
+    if (progress === undefined) return moment;
     return infoReply(call, target, index.contents, { documents: index.contents.live.count, progress });
   }
   const { contents } = moment;

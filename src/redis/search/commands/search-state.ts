@@ -33,7 +33,7 @@ export class SearchState {
   readonly pool: MemoryPool = { bytes: 0, bytesMax: scaledToAmpleMemory(QUERY_BYTES_MAX), refusal: TOO_MUCH };
   readonly jobs: Jobs;
   readonly cursors: Cursors;
-  /** The names of the indexes whose creation or alteration at this slave is not committed yet. */
+  /** The names of the indexes whose creation at this slave is not committed yet. */
   readonly created = new Set<string>();
   readonly clock: () => number;
   readonly #sliceSteps: number;

@@ -41,8 +41,8 @@ export class SearchIndex {
    */
   unloaded: Refusal | undefined;
   /**
-   * Whether a client has just created or altered the index on this slave. Only then does FT.INFO report the progress of
-   * a build, instead of waiting for it (protocol, Q10).
+   * Whether a client has just created the index on this slave. Only then may FT.INFO report the progress of a build,
+   * instead of waiting for it (protocol, Q10).
    */
   isNew = false;
   /**
