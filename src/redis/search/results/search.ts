@@ -1,5 +1,6 @@
 /** FT.SEARCH: matches the query, chooses a page of the matches, and reads the documents of that page. */
 import { Double, type Reply } from '../../../common/reply.ts';
+import { fieldNamed } from '../definition/definition.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { match } from '../matching/matches.ts';
 import type { Work } from '../work.ts';
@@ -28,7 +29,8 @@ const HEAD: readonly HeadPart[] = [
   {
     name: 'sortkey',
     flag: 'WITHSORTKEYS',
-    replyOf: ({ page }, _, place) => sortKeyReplyOf(page.sortKeyAt(place)),
+    replyOf: (found, row, place) =>
+      sortKeyReplyOf(storedSortKeyOf(found, row) ?? found.page.sortKeyAt(place)),
   },
 ];
 
@@ -59,6 +61,14 @@ function* resultsOf(found: Found): Work<ResultList> {
     yield;
   }
   return results;
+}
+
+/** When RediSearch returns a whole hash, it shows a sort key that is not SORTABLE as stored text, even a number. */
+function storedSortKeyOf({ request: { sortBy, content }, snapshot }: Found, row: number): string | undefined {
+  if (sortBy === undefined || content?.isWhole !== true) return undefined;
+  if (fieldNamed(snapshot.definition, sortBy.name)?.flags.has('SORTABLE') !== false) return undefined;
+  const document = snapshot.documentOf(row);
+  return document.kind === 'HASH' ? document.get(sortBy.name)?.toString('latin1') : undefined;
 }
 
 /** Only hashes have payloads. */

@@ -53,6 +53,7 @@ describe('FT.SEARCH', () => {
       HASHES,
       `
       FT.SEARCH i * NOCONTENT SORTBY n → [4 "a" "c" "b" "d"]
+      FT.SEARCH i * SORTBY n WITHSORTKEYS LIMIT 0 1 → [4 "a" "$2.0" {n:"2.0" t:"red,boats" s:"Zoe"}]
       FT.SEARCH i * NOCONTENT SORTBY n DESC WITHSORTKEYS → [4 "b" "#10" "c" "#2" "a" "#2" "d" nil]`,
     );
   });
