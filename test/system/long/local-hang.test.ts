@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
+import { placesAbove } from '../../../src/testing/io/servers.ts';
 import { Program, until } from '../../support/processes/program.ts';
 
 /** This port and all that follow from it are below those that `free-port.ts` gives out, and apart from the tutorial's. */
@@ -41,6 +42,19 @@ describe('a local cluster', function () {
     await until('answered', () => value === 'kept', { withinMs: 30_000, now: () => cluster.tail });
     await until('ended', () => cluster.lines.some((line) => line.includes('has ended')));
     expect(() => process.kill(master, 'SIGCONT')).to.throw('ESRCH');
+  });
+
+  it('also kills a former master that hangs only later, since its clients have stayed', async () => {
+    const pidOfMaster = (): number => Number(readFileSync(join(dir, 'local/master.pid'), 'utf8'));
+    const countOf = (words: string): number => cluster.lines.filter((line) => line.includes(words)).length;
+    await until('safe', async () => (await fetch(`http://127.0.0.1:${PORT + 80}/safez`)).ok);
+    const [former, masters, kills] = [pidOfMaster(), countOf('the master is'), countOf('is killed')];
+    const sentinel = new Redis(placesAbove(PORT)[0].sentinelPort, '127.0.0.1');
+    await sentinel.call('SENTINEL', 'FAILOVER', 'mymaster').finally(() => sentinel.disconnect());
+    await until('failed over', () => countOf('the master is') > masters);
+    process.kill(former, 'SIGSTOP');
+    await until('killed', () => countOf('is killed') > kills);
+    expect(await redis.get('key')).to.equal('kept');
   });
 
   it('ties no directory to ports that are in use', async () => {
