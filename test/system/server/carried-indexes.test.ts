@@ -66,7 +66,7 @@ describe('search indexes', function () {
     expect((await server.client('restore', file)).err).to.include('has another search index "jobs"');
     const kept = await server.client('restore', '--merge', 'keep', file);
     expect(kept.err).to.include('keeps its different search index "jobs"');
-    expect(kept.err).to.include('and 1 search index,');
+    expect(kept.err).to.include('and 1 search index;');
     expect(String(await call(server, 'FT._CATALOG'))).not.to.match(/ALIAS\w+,[^,]+,jobs/);
     await client('restore', '--merge', 'replace', file);
     await expectAllAt(server);
