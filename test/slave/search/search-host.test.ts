@@ -275,6 +275,13 @@ describe('FT.DROPINDEX DD', () => {
     ]);
   });
 
+  it('deletes nothing for a client of another database', () => {
+    const slave = indexed(3);
+    expect(slave.say('SELECT 1', 'FT.DROPINDEX i DD', 'FT.DROP i', 'SELECT 0', 'DBSIZE').join()).to.match(
+      /^\+OK(,-ERR [^,]* in database 0[^,]*){2},\+OK,:3$/,
+    );
+  });
+
   it('spares the documents that SWAPDB brings', () => {
     const slave = indexed(2_100, { sliceSteps: Infinity });
     const client = slave.client();

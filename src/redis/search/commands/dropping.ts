@@ -2,7 +2,7 @@
  * FT.DROPINDEX and FT.DROP. Documents are deleted in batches, and the definition with the last batch (protocol, Q2). So
  * if a drop is interrupted, the index still exists and the command can be retried.
  */
-import { key, keyElsewhere } from '../../../common/ids.ts';
+import { key } from '../../../common/ids.ts';
 import { OK, type Reply } from '../../../common/reply.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { wrongArity } from '../../commands/errors.ts';
@@ -24,6 +24,10 @@ const BATCH = { keys: 2_048, bytes: 4 << 20 };
 
 const CHANGED = searchError(
   'ERR the index was changed, or its database swapped, while its documents were being deleted: some of them are gone',
+);
+
+const OTHER_DATABASE = searchError(
+  'ERR the documents of an index are in database 0: SELECT 0 to delete them; nothing was done',
 );
 
 export const ftDrop: SearchCommand = (call) => {
@@ -53,6 +57,7 @@ function dropDefinition({ writeSet }: Call, { definition: { name } }: Target): R
 
 function dropWithDocuments(call: Call, target: Target): Reply {
   const { step, host } = call;
+  if (call.writeSet.database !== 0) throw OTHER_DATABASE;
   // Between two batches, the name may be reassigned to another index, or SWAPDB may swap in other data. The drop must
   // then stop, or it would delete the wrong documents.
   const version = `${checksum(target.record)}-${call.writeSet.databaseMap.stored(0)}`;
@@ -78,7 +83,7 @@ function* deleteBatch({ writeSet, step }: Call, snapshot: Snapshot): Work<boolea
   for (let row = 0; row < end; row += visible[row >>> 5] === 0 ? 32 : 1) {
     if (!isVisible(visible, row)) continue;
     if (step !== undefined && (deleted >= BATCH.keys || writeSet.writtenBytes >= BATCH.bytes)) return false;
-    writeSet.delete(keyElsewhere(0, key(snapshot.keyOf(row))));
+    writeSet.delete(key(snapshot.keyOf(row)));
     deleted += 1;
     yield;
   }
