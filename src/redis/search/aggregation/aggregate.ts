@@ -3,6 +3,7 @@ import type { Prng } from '../../../common/util/prng.ts';
 import { searchError } from '../errors.ts';
 import { Budget } from '../expressions/budget.ts';
 import { EvaluationError } from '../expressions/evaluation-error.ts';
+import { compareSortKeys } from '../expressions/value.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { match, type Matches } from '../matching/matches.ts';
 import { sortedPlaces } from '../results/sorting.ts';
@@ -65,24 +66,21 @@ function* matchReader(
   const { rows, distances } = matches;
   const scores = flags.has('ADDSCORES') || flags.has('WITHSCORES') ? yield* matches.scores() : undefined;
   const columns = distanceNames.map((name) => distances.get(name));
-  if (flags.has('ADDSCORES')) columns.push(scores);
+  if (flags.has('ADDSCORES')) columns.push((place) => scores?.[place]);
   const nearness = query.kind === 'nearest' ? distances.get(query.distanceName ?? '') : undefined;
   const order =
     nearness &&
     (yield* sortedPlaces(
       rows.length,
       rows.length,
-      (a, b) => (nearness[a] ?? 0) - (nearness[b] ?? 0),
+      (a, b) => compareSortKeys(nearness(a), nearness(b), 1),
       memory,
     ));
   return (place) => {
     const at = order?.[place] ?? place;
     const result = new Result(rows[at] ?? 0, firstProperties.names.length);
     if (scores !== undefined) result.score = scores[at] ?? 0;
-    for (let slot = 0; slot < columns.length; slot += 1) {
-      const value = columns[slot]?.[at];
-      if (!Number.isNaN(value)) result.values[slot] = value;
-    }
+    for (let slot = 0; slot < columns.length; slot += 1) result.values[slot] = columns[slot]?.(at);
     return result;
   };
 }

@@ -4,7 +4,7 @@
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { invariant } from '../../../common/invariant.ts';
-import { compareValues } from '../expressions/value.ts';
+import { compareSortKeys } from '../expressions/value.ts';
 import { sortedPlaces } from '../results/sorting.ts';
 import type { Work } from '../work.ts';
 import type { Resources, Result, Source } from './stage.ts';
@@ -67,20 +67,12 @@ export class Sorter {
     this.#bound = kept.at(-1);
   }
 
-  /**
-   * A result without a value comes last in both directions. Ties are broken by row number, in the direction of the last
-   * sort key.
-   */
+  /** Ties are broken by row number, in the direction of the last sort key. */
   #compare(a: Result, b: Result): number {
     noteProgress();
     let lastSign = 0;
     for (const { slot, sign } of this.#orders) {
-      const left = a.values[slot];
-      const right = b.values[slot];
-      const order =
-        left === undefined || right === undefined
-          ? Number(left === undefined) - Number(right === undefined)
-          : sign * compareValues(left, right);
+      const order = compareSortKeys(a.values[slot], b.values[slot], sign);
       if (order !== 0) return order;
       lastSign = sign;
     }

@@ -68,7 +68,14 @@ export function isTrue(value: Value): boolean {
 
 const order = <T extends number | string>(a: T, b: T): number => (a < b ? -1 : Number(a > b));
 
-/** The comparator of SORTBY. NULL is the smallest value, and arrays are compared by their first elements. */
+/** The comparator of SORTBY, where `sign` is -1 for DESC. A key that is missing or NaN comes last in both directions. */
+export function compareSortKeys(a: Value | undefined, b: Value | undefined, sign: number): number {
+  return hasOrder(a) && hasOrder(b) ? sign * compareValues(a, b) : Number(hasOrder(b)) - Number(hasOrder(a));
+}
+
+const hasOrder = (value: Value | undefined): value is Value => value !== undefined && !Number.isNaN(value);
+
+/** NULL is the smallest value, and arrays are compared by their first elements. */
 export function compareValues(a: Value, b: Value): number {
   if (typeof a === 'number' && typeof b === 'number') return order(a, b);
   if (typeof a === 'string' && typeof b === 'string') return order(a, b);

@@ -12,7 +12,6 @@ import { emptyNode, matchedBy, type Plan, type Word } from './plan.ts';
 import { Planner } from './planner.ts';
 import { scoresOf } from './scores.ts';
 import { plainIdf } from './statistics.ts';
-import { Traversal } from './traversal.ts';
 import type { RowList } from '../index/visible-rows.ts';
 
 export type { MatchOptions };
@@ -23,13 +22,16 @@ export interface MatchedTerm {
   readonly idf: number;
 }
 
+/**
+ * The vector distance of the match at an index of `Matches.rows`. Undefined if the row matches by another clause, and NaN
+ * if its distance cannot be computed, as for a zero vector under COSINE.
+ */
+export type DistanceAt = (place: number) => number | undefined;
+
 export interface Matches {
   readonly rows: RowList;
-  /**
-   * Vector distances, keyed by the name that the query gives them. Each array is parallel to `rows`, with NaN for a row
-   * that has no distance.
-   */
-  readonly distances: ReadonlyMap<string, Float64Array>;
+  /** Vector distances, keyed by the name that the query gives them. */
+  readonly distances: ReadonlyMap<string, DistanceAt>;
   readonly warnings: readonly string[];
   /** The score of each row, in the order of `rows`. */
   scores(): Work<Float64Array>;
@@ -43,9 +45,8 @@ export function* match(query: Query, options: MatchOptions, snapshot: Snapshot):
   const plan = (yield* planner.plan(query, scope)) ?? emptyNode();
   const rows = yield* evaluate(plan, undefined, snapshot);
   if (planner.distances.size > 0) yield* evaluateOptionals(plan, snapshot);
-  const distances = new Map<string, Float64Array>();
-  for (const [name, found] of planner.distances)
-    distances.set(name, yield* distancesBeside(rows, found, snapshot));
+  const distances = new Map<string, DistanceAt>();
+  for (const [name, found] of planner.distances) distances.set(name, distancesBeside(rows, found));
   const described = new Map<number, MatchedTerm>();
   return {
     rows,
@@ -56,16 +57,12 @@ export function* match(query: Query, options: MatchOptions, snapshot: Snapshot):
   };
 }
 
-function* distancesBeside(rows: RowList, found: Distances, snapshot: Snapshot): Work<Float64Array> {
-  if (found.rows === rows) return found.distances;
-  snapshot.memory.take(rows.length * Float64Array.BYTES_PER_ELEMENT);
-  const distances = new Float64Array(rows.length);
-  let at = 0;
-  yield* new Traversal(snapshot).visit(rows, (row, place) => {
-    at = seek(found.rows, row, at);
-    distances[place] = found.rows[at] === row ? (found.distances[at] ?? NaN) : NaN;
-  });
-  return distances;
+function distancesBeside(rows: RowList, found: Distances): DistanceAt {
+  if (found.rows === rows) return (place) => found.distances[place];
+  return (place) => {
+    const at = seek(found.rows, rows[place] ?? 0, 0);
+    return found.rows[at] === rows[place] ? found.distances[at] : undefined;
+  };
 }
 
 function* termsOf(

@@ -13,7 +13,7 @@ import type { Work } from '../work.ts';
 import type { FieldStyle } from './highlight-options.ts';
 import { highlighted } from './highlighting.ts';
 import { loaderOf, type Property } from './loading.ts';
-import { distanceAt, type Page } from './order.ts';
+import type { Page } from './order.ts';
 import { expandedJsonOf, expandedReplyOf } from './replies.ts';
 import type { Content, SearchRequest } from './search-request.ts';
 import type { Packed } from '../../keyspace/packed.ts';
@@ -94,8 +94,8 @@ export class AttributeReader {
 
   #sourceOf({ source, name }: Property): Attribute['load'] {
     const { snapshot, matches, request, page } = this.#found;
-    const distances = matches.distances.get(name) ?? matches.distances.get(source);
-    if (distances !== undefined) return (_document, _row, place) => distanceAt(distances, place);
+    const distanceAt = matches.distances.get(name) ?? matches.distances.get(source);
+    if (distanceAt !== undefined) return (_document, _row, place) => distanceAt(place);
     if (!this.#isWhole || snapshot.definition.keyType === 'JSON')
       return loaderOf(source, snapshot, request.isMultiValued);
     // Without RETURN, this property can only be the sort key. For a hash, return the field's original value.

@@ -2,7 +2,7 @@
  * Orders the results of FT.SEARCH. A *place* is an index into `Matches.rows`, so a lower place means an older document.
  */
 import { fieldNamed } from '../definition/definition.ts';
-import { compareValues, singleOf, type Value, weightOf } from '../expressions/value.ts';
+import { compareSortKeys, singleOf, type Value, weightOf } from '../expressions/value.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Matches } from '../matching/matches.ts';
 import { type Query, childrenOf } from '../query/query.ts';
@@ -44,11 +44,6 @@ export function* pageOf(matches: Matches, request: SearchRequest, snapshot: Snap
   return { places: places.subarray(offset), scores, sortKeyAt };
 }
 
-export function distanceAt(distances: Float64Array | undefined, place: number): number | undefined {
-  const distance = distances?.[place];
-  return Number.isNaN(distance) ? undefined : distance;
-}
-
 const noKey: KeyAt = () => undefined;
 
 /** With WITHOUTCOUNT, results are ranked by score only if the query contains words. */
@@ -58,7 +53,7 @@ function byScore(scores: Float64Array | undefined): Comparison {
   return scores === undefined ? () => 0 : (a, b) => (scores[b] ?? 0) - (scores[a] ?? 0);
 }
 
-/** DESC also reverses the order of ties. Documents without a sort key come last in both directions. */
+/** DESC also reverses the order of ties. */
 function byKey(keyAt: KeyAt, isDescending: boolean): Comparison {
   const sign = isDescending ? -1 : 1;
   let last = -1;
@@ -68,8 +63,7 @@ function byKey(keyAt: KeyAt, isDescending: boolean): Comparison {
     // Cache the right-hand key, because most comparisons are against the worst result so far.
     if (b !== last) right = keyAt(b);
     last = b;
-    if (left !== undefined && right !== undefined) return sign * (compareValues(left, right) || a - b);
-    return Number(left === undefined) - Number(right === undefined) || sign * (a - b);
+    return compareSortKeys(left, right, sign) || sign * (a - b);
   };
 }
 
@@ -80,8 +74,7 @@ function* sortKeysOf(
   snapshot: Snapshot,
 ): Work<KeyAt> {
   const field = fieldNamed(snapshot.definition, name);
-  const column = distances.get(name);
-  if (field === undefined) return (place) => distanceAt(column, place);
+  if (field === undefined) return distances.get(name) ?? noKey;
   const indexed: KeyAt = (place) => snapshot.fields.sortValueOf(field, rows[place] ?? 0);
   if (field.kind === 'NUMERIC') return indexed;
   if (field.flags.has('SORTABLE')) {

@@ -153,10 +153,8 @@ describe('a query', () => {
         schema,
         ['x', 'x', 'y', 'y'].map((t, row) => ({ t, v: vectorOf(row) })),
       );
-      return [
-        ...(finished(corpus.match(query, { params: new Map([['q', vectorOf(0)]]) })).distances.get('d') ??
-          []),
-      ];
+      const { rows, distances } = finished(corpus.match(query, { params: new Map([['q', vectorOf(0)]]) }));
+      return [...rows.keys()].map(distances.get('d'));
     };
 
     it('takes the nearest among the rows of its filter', () => {
@@ -164,7 +162,11 @@ describe('a query', () => {
     });
 
     it('has no distance for a row that matches otherwise', () => {
-      expect(distancesOf('@t:{y} | @v:[VECTOR_RANGE 0.5 $q]=>{$yield_distance_as: d}')).to.eql([0, NaN, NaN]);
+      expect(distancesOf('@t:{y} | @v:[VECTOR_RANGE 0.5 $q]=>{$yield_distance_as: d}')).to.eql([
+        0,
+        undefined,
+        undefined,
+      ]);
     });
   });
 });

@@ -125,6 +125,19 @@ describe('FT.SEARCH', () => {
     );
   });
 
+  it('shows the cosine distance of a zero vector as nan, and sorts it last', () => {
+    const query = String.raw`*=>[KNN\x203\x20@v\x20$q\x20AS\x20d] PARAMS 2 q \x00\x00\x80\x3f DIALECT 2`;
+    talk(
+      `
+      FT.CREATE i ON JSON SCHEMA $.v AS v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC COSINE → OK
+      JSON.MSET a $ {"v":[-1]} b $ {"v":[0]} c $ {"v":[1]} → OK`,
+      `
+      FT.SEARCH i ${query} RETURN 1 d SORTBY d → [3 "c" {d:"0"} "a" {d:"2"} "b" {d:"nan"}]
+      FT.AGGREGATE i ${query} → [3 {d:"0"} {d:"2"} {d:"nan"}]
+      FT.AGGREGATE i ${query} APPLY 1-@d AS d SORTBY 2 @d DESC → [3 {d:"1"} {d:"-1"} {d:"nan"}]`,
+    );
+  });
+
   it('refuses wrong options', () => {
     talk(
       HASHES,
