@@ -13,13 +13,15 @@ import { fitting, withoutSkipped } from './fitness.ts';
 import { lacksSearch } from './remote-catalog.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 
+type Items = readonly CatalogItem[];
+
 export const indexesText = (count: number): string => counted(count, 'search index', 'search indexes');
 
 export const refusalText = ([word = EMPTY, name = EMPTY]: readonly Buffer[], error: string): string =>
   `${word.toString()} ${nameText(name)} was answered with "${error.replace(/,? with args beginning.*/s, '')}"`;
 
 /** The cluster's search indexes, aliases and settings, or undefined if this user may not list them. */
-export async function catalogOf({ cluster, call }: Context): Promise<readonly CatalogItem[] | undefined> {
+export async function catalogOf({ cluster, call }: Context): Promise<Items | undefined> {
   try {
     const items = itemsIn((await cluster.command(['FT._CATALOG'], { ...call, purpose: 'read' })) ?? []);
     if (items === undefined) throw new AnswerError('FT._CATALOG was answered with something unexpected');
@@ -38,38 +40,53 @@ export async function catalogOf({ cluster, call }: Context): Promise<readonly Ca
  */
 export async function loadCatalog(
   context: Context,
-  items: readonly CatalogItem[],
+  items: Items,
   merge: 'keep' | 'replace' | undefined,
-): Promise<readonly CatalogItem[] | string> {
+): Promise<Items | string> {
   if (items.length === 0) return items;
   // Validate first, so that no index is dropped for a definition that the cluster would refuse.
   const misfits = new Misfits();
   fitting(items, 1, misfits);
   if (misfits.count > 0) return misfits.text;
   const before = (await catalogOf(context)) ?? [];
-  const known = byTitle(before);
-  // A new index would take over the queries of an alias with its name.
-  const rivalOf = (item: CatalogItem): CatalogItem =>
-    known.get(titleOf(item)) ?? known.get(titleOf({ ...item, kind: 'alias' })) ?? item;
-  const conflicts = items.filter((item) => item.kind !== 'setting' && !areEqual(item, rivalOf(item)));
-  const [conflict] = conflicts;
-  if (merge === undefined && conflict !== undefined)
-    return `the cluster has another ${titleOf(rivalOf(conflict))}: --merge keep leaves it as it is, --merge replace overwrites it`;
-  const loaded = merge === 'keep' ? withoutKept(context, items, conflicts) : items;
-  const after = byTitle(merge === 'keep' ? [...loaded, ...before] : [...before, ...loaded]);
-  return (await runAll(context, changesBetween(before, [...after.values()]))) ?? loaded;
+  const conflicts = conflictsBetween(items, before);
+  const rivals = [...conflicts.values()];
+  if (merge === undefined && rivals[0] !== undefined)
+    return `the cluster has another ${titleOf(rivals[0])}: --merge keep leaves it as it is, --merge replace overwrites it`;
+  const load = (after: Items): Promise<string | undefined> =>
+    runAll(context, changesBetween(before, [...byTitle(after).values()]));
+  if (merge !== 'keep') {
+    // An index that is replaced by an index keeps its aliases.
+    const removed = [...conflicts].flatMap(([item, rival]) => (item.kind === rival.kind ? [] : [rival]));
+    return (await load([...without(before, removed), ...items])) ?? items;
+  }
+  for (const rival of rivals)
+    context.world.complain(`not restored: the cluster keeps its different ${titleOf(rival)}`);
+  const loaded = without(items, [...conflicts.keys()]);
+  return (await load([...loaded, ...before])) ?? loaded;
 }
 
-/** Reports the conflicts of `--merge keep`. Aliases of those indexes are left out, since they would lead to different indexes. */
-function withoutKept(
-  { world }: Context,
-  items: readonly CatalogItem[],
-  conflicts: readonly CatalogItem[],
-): readonly CatalogItem[] {
-  for (const item of conflicts)
-    world.complain(`not restored: the cluster keeps its different ${titleOf(item)}`);
-  const kept = new Set(conflicts.filter(isIndex).map(({ name }) => name));
-  return withoutSkipped(items, (index) => kept.has(index));
+/**
+ * Maps each of the file's items to the different item that has its name in the cluster. An index and an alias conflict
+ * too, since the index would take over the alias's queries.
+ */
+function conflictsBetween(file: Items, cluster: Items): ReadonlyMap<CatalogItem, CatalogItem> {
+  const [inFile, inCluster] = [byTitle(file), byTitle(cluster)];
+  const conflicts = new Map<CatalogItem, CatalogItem>();
+  for (const item of file.filter(({ kind }) => kind !== 'setting')) {
+    const namesake = titleOf({ ...item, kind: isIndex(item) ? 'alias' : 'index' });
+    const rival =
+      inCluster.get(titleOf(item)) ?? (inFile.has(namesake) ? undefined : inCluster.get(namesake));
+    if (rival !== undefined && !areEqual(item, rival)) conflicts.set(item, rival);
+  }
+  return conflicts;
+}
+
+/** Leaves out the unwanted items, and the aliases of the indexes among them. */
+function without(items: Items, unwanted: Items): Items {
+  const titles = byTitle(unwanted);
+  const indexes = new Set(unwanted.filter(isIndex).map(({ name }) => name));
+  return withoutSkipped(items, (index) => indexes.has(index)).filter((item) => !titles.has(titleOf(item)));
 }
 
 async function runAll(

@@ -78,6 +78,16 @@ describe('search indexes', function () {
     expect((await server.client('restore', file)).err).to.include('has another search alias "jobs"');
     await server.client('restore', '--merge', 'keep', file);
     expect(await call(server, 'FT._LIST')).to.deep.equal(['jobs2', 'notes']);
+    await client('restore', '--merge', 'replace', file);
+    expect(String(await call(server, 'FT._CATALOG'))).not.to.match(/ALIAS\w+,jobs,/);
+  });
+
+  it('get no alias that an index of the same name would hide', async () => {
+    await client('backup', '--exact', file);
+    await call(server, 'FLUSHALL', 'FT.CREATE work SCHEMA x TAG', 'FT.ALIASADD other work');
+    expect((await server.client('restore', file)).err).to.include('has another search index "work"');
+    await client('restore', '--merge', 'replace', file);
+    await expectAllAt(server);
   });
 
   it('come back from an export', async () => {
