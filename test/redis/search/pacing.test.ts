@@ -38,9 +38,11 @@ describe('the pacing of searches', () => {
     const rows = { length: 9, page: () => workOf(100) };
     const opening = { definition: { name: 'jobs' }, rows, count: 1, maxIdleMs: 50 };
     const id = cursors.open(opening, new MemoryAccount(pool), random);
-    const read = cursors.read(cursors.get(id), 'a');
-    let step = read.next();
-    for (; !step.done; step = read.next()) cursors.forgetIdle();
-    expect(step.value).to.deep.equal(['result', id]);
+    for (const attempt of ['first', 'repeated']) {
+      const read = cursors.read(cursors.get(id), 'a');
+      let step = read.next();
+      for (; !step.done; step = read.next()) cursors.forgetIdle();
+      expect(step.value, attempt).to.deep.equal(['result', id]);
+    }
   });
 });

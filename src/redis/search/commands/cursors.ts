@@ -123,13 +123,17 @@ export class Cursors {
   /** All readers of a cursor work on the same unfinished page, and the one that completes it takes it. */
   *#pageFor(cursor: Cursor, token: string): Work<Page> {
     const { spans, rows } = cursor;
+    let repetition: Work<Page> | undefined;
     for (; this.#open.has(cursor.id); yield) {
       cursor.usedAt = this.#clock();
       const repeated = spans.get(token);
-      if (repeated !== undefined) return yield* pageOf(rows, repeated);
-      cursor.unfinished ??= pageOf(rows, { from: cursor.next, count: cursor.count });
-      const { done, value } = cursor.unfinished.next();
+      const work =
+        repeated === undefined
+          ? (cursor.unfinished ??= pageOf(rows, { from: cursor.next, count: cursor.count }))
+          : (repetition ??= pageOf(rows, repeated));
+      const { done, value } = work.next();
       if (done !== true) continue;
+      if (repeated !== undefined) return value;
       cursor.unfinished = undefined;
       cursor.next += value.span.count;
       spans.set(token, value.span);

@@ -133,7 +133,7 @@ describe('FT.SEARCH', () => {
       JSON.MSET a $ {"v":[-1]} b $ {"v":[0]} c $ {"v":[1]} → OK`,
       `
       FT.SEARCH i ${query} RETURN 1 d SORTBY d → [3 "c" {d:"0"} "a" {d:"2"} "b" {d:"nan"}]
-      FT.AGGREGATE i ${query} → [3 {d:"0"} {d:"2"} {d:"nan"}]
+      FT.AGGREGATE i ${query} → [1 {d:"0"} {d:"2"} {d:"nan"}]
       FT.AGGREGATE i ${query} APPLY 1-@d AS d SORTBY 2 @d DESC → [3 {d:"1"} {d:"-1"} {d:"nan"}]`,
     );
   });

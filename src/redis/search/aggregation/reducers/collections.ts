@@ -1,6 +1,6 @@
 /** The GROUPBY reducers that retain input values: COUNT_DISTINCT, TOLIST, RANDOM_SAMPLE, QUANTILE and FIRST_VALUE. */
 import { below } from '../../../../common/util/prng.ts';
-import { compareValues, NULL, numberOf, type Value, weightOf } from '../../expressions/value.ts';
+import { compareSortKeys, NULL, numberOf, type Value, weightOf } from '../../expressions/value.ts';
 import { sortedPlaces } from '../../results/sorting.ts';
 import { Column } from '../../structures/column.ts';
 import { Numbering } from '../numbering.ts';
@@ -133,7 +133,7 @@ export function firstValue(slot: number, resources: Resources): Reducer {
 export function firstValueBy(slot: number, keySlot: number, sign: 1 | -1, resources: Resources): Reducer {
   const firsts = new GroupLists(resources);
   const isBefore = (a: Value, b: Value): boolean =>
-    a !== NULL && (b === NULL || sign * compareValues(a, b) < 0);
+    a !== NULL && (b === NULL || compareSortKeys(a, b, sign) < 0);
   return {
     slot,
     add: (group, value, values) => {
