@@ -71,7 +71,8 @@ export async function loadCatalog(
  * too, since the index would take over the alias's queries.
  */
 function conflictsBetween(file: Items, cluster: Items): ReadonlyMap<CatalogItem, CatalogItem> {
-  const [inFile, inCluster] = [byTitle(file), byTitle(cluster)];
+  const inFile = byTitle(file);
+  const inCluster = byTitle(cluster);
   const conflicts = new Map<CatalogItem, CatalogItem>();
   for (const item of file.filter(({ kind }) => kind !== 'setting')) {
     const namesake = titleOf({ ...item, kind: isIndex(item) ? 'alias' : 'index' });

@@ -97,6 +97,16 @@ describe('search indexes', function () {
     await expectAllAt(server);
   });
 
+  it('come back from an export with hundreds of aliases that are named like indexes', async () => {
+    const names = Array.from({ length: 150 }, (_, n) => `i${n}`);
+    const lines = names.flatMap((name) => [`FT.CREATE ${name} SCHEMA x TAG`, `FT.ALIASADD ${name} jobs`]);
+    catalog = await call(server, ...lines, 'FT._CATALOG');
+    await client('export', file);
+    await call(server, 'FLUSHALL');
+    await client('import', file);
+    await expectAllAt(server);
+  });
+
   it('come from a dump of RediSearch once those that Piazza refuses are skipped', async () => {
     writeFileSync(file, REDISEARCH_DUMP);
     await call(server, 'FLUSHALL');
