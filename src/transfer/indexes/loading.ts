@@ -56,6 +56,7 @@ export async function loadCatalog(
   const load = (after: Items): Promise<string | undefined> =>
     runAll(context, changesBetween(before, [...byTitle(after).values()]));
   if (merge !== 'keep') {
+    for (const rival of rivals) context.world.complain(`replacing the cluster's different ${titleOf(rival)}`);
     // An index that is replaced by an index keeps its aliases.
     const removed = [...conflicts].flatMap(([item, rival]) => (item.kind === rival.kind ? [] : [rival]));
     return (await load([...without(before, removed), ...items])) ?? items;
