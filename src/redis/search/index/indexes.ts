@@ -45,7 +45,7 @@ export interface IndexSource {
 export const OVER_LIMIT = new Refusal(
   fault(
     'LIMIT',
-    'the index has outgrown --index-memory: raise the limit, drop an index, or delete documents by key, then wait for the index to be rebuilt',
+    'the index has outgrown --index-memory: raise the limit, drop an index without DD, or delete documents by key, then wait for the index to be rebuilt',
   ),
 );
 const FAILED = new Refusal(new Failure("ERR the index failed with an internal error, see the slave's log"));
@@ -280,12 +280,19 @@ export class Indexes {
     else if (this.#roomBytes < 0 && index.unloaded === undefined) this.#shrink(this.#victim() ?? index);
   }
 
-  /** The index to evict: the largest one with much garbage, or else the largest of all. */
+  /**
+   * The index to evict: the largest one with much garbage, or else the largest one that is still being built, and so
+   * serves no searches, or else the largest of all.
+   */
   #victim(): SearchIndex | undefined {
     const loaded = [...this.byName.values()].filter(({ unloaded }) => unloaded === undefined);
     loaded.sort((one, other) => other.bytes - one.bytes);
     const gainMin = RECLAIMED_SHARE_MIN.ofLimit * this.#pool.bytesMax;
-    return loaded.find((one) => isWorthRebuilding(one) && one.reclaimableBytes >= gainMin) ?? loaded[0];
+    return (
+      loaded.find((one) => isWorthRebuilding(one) && one.reclaimableBytes >= gainMin) ??
+      loaded.find((one) => this.#unbuilt.has(one)) ??
+      loaded[0]
+    );
   }
 
   #shrink(index: SearchIndex): void {
