@@ -23,7 +23,10 @@ const ID_HALVES = 2 ** 23;
 
 const TOO_MANY = searchError(`INDEX_CURSOR_LIMIT of ${CURSORS_MAX} has been reached for an index`);
 const TOO_LARGE = new Refusal(
-  fault('LIMIT', 'the open cursors take too much memory: read them to their end, or delete them'),
+  fault(
+    'LIMIT',
+    'the rows of all cursors may take 512 MiB (less on a small server): LOAD fewer fields, or close other cursors',
+  ),
 );
 
 interface Opening {
