@@ -11,7 +11,6 @@ import { isUtf8, NOT_UTF8 } from '../common/io/plain-text.ts';
 import type { Context, Report, Source } from './context.ts';
 import { linesOf, LineTooLong } from './files/lines.ts';
 import { isWithoutRecord, parseRecord } from './files/ndjson.ts';
-import { titleOf } from './indexes/differences.ts';
 import { loadCatalog } from './indexes/loading.ts';
 import { type Item, nameOf } from './load/batches.ts';
 import { isPart, takesLarge } from './load/large-collection.ts';
@@ -39,8 +38,6 @@ class Load {
   readonly #loader: Loader;
   /** The `search` lines that have been read, but not loaded yet. */
   readonly #catalog: CatalogItem[] = [];
-  /** All loaded `search` lines, so that an alias does not replace the file's own index of the same name. */
-  readonly #wholeCatalog = new Map<string, CatalogItem>();
   readonly #progress: Progress;
   #line = 0;
   #bytes = 0;
@@ -145,9 +142,7 @@ class Load {
    * the import must stop.
    */
   async #loadCatalog(): Promise<boolean> {
-    if (this.#catalog.length === 0) return true;
-    for (const item of this.#catalog.splice(0)) this.#wholeCatalog.set(titleOf(item), item);
-    const loaded = await loadCatalog(this.#context, [...this.#wholeCatalog.values()], 'replace');
+    const loaded = await loadCatalog(this.#context, this.#catalog.splice(0), 'replace');
     if (typeof loaded !== 'string') return true;
     this.#complaint = `ends a run of "search" lines, one of which was refused: ${loaded}`;
     return false;

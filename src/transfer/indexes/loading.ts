@@ -52,13 +52,13 @@ export async function loadCatalog(
   const conflicts = conflictsBetween(items, before);
   const rivals = [...conflicts.values()];
   if (merge === undefined && rivals[0] !== undefined)
-    return `the cluster has another ${titleOf(rivals[0])}: --merge keep leaves it as it is, --merge replace overwrites it`;
+    return `the cluster has another ${titleOf(rivals[0])}: --merge keep leaves it as it is, --merge replace loads the file's`;
   const load = (after: Items): Promise<string | undefined> =>
     runAll(context, changesBetween(before, [...byTitle(after).values()]));
   if (merge !== 'keep') {
-    for (const rival of rivals) context.world.complain(`replacing the cluster's different ${titleOf(rival)}`);
-    // An index that is replaced by an index keeps its aliases.
-    const removed = [...conflicts].flatMap(([item, rival]) => (item.kind === rival.kind ? [] : [rival]));
+    for (const [item, rival] of conflicts) context.world.complain(replacementText(item, rival));
+    // An index that is replaced keeps its aliases.
+    const removed = rivals.filter((rival) => !isIndex(rival));
     return (await load([...without(before, removed), ...items])) ?? items;
   }
   for (const rival of rivals)
@@ -67,18 +67,21 @@ export async function loadCatalog(
   return (await load([...loaded, ...before])) ?? loaded;
 }
 
+const replacementText = (item: CatalogItem, rival: CatalogItem): string =>
+  isIndex(rival) && !isIndex(item)
+    ? `the ${titleOf(item)} has no effect until you drop the ${titleOf(rival)}`
+    : `replacing the cluster's different ${titleOf(rival)}`;
+
 /**
  * Maps each of the file's items to the different item that has its name in the cluster. An index and an alias conflict
  * too, since the index would take over the alias's queries.
  */
 function conflictsBetween(file: Items, cluster: Items): ReadonlyMap<CatalogItem, CatalogItem> {
-  const inFile = byTitle(file);
   const inCluster = byTitle(cluster);
   const conflicts = new Map<CatalogItem, CatalogItem>();
   for (const item of file.filter(({ kind }) => kind !== 'setting')) {
     const namesake = titleOf({ ...item, kind: isIndex(item) ? 'alias' : 'index' });
-    const rival =
-      inCluster.get(titleOf(item)) ?? (inFile.has(namesake) ? undefined : inCluster.get(namesake));
+    const rival = inCluster.get(titleOf(item)) ?? inCluster.get(namesake);
     if (rival !== undefined && !areEqual(item, rival)) conflicts.set(item, rival);
   }
   return conflicts;

@@ -82,11 +82,12 @@ describe('search indexes', function () {
     expect(String(await call(server, 'FT._CATALOG'))).not.to.match(/ALIAS\w+,jobs,/);
   });
 
-  it('get no alias that an index of the same name would hide', async () => {
+  it('are not dropped for a restored alias of the same name', async () => {
     await client('backup', '--exact', file);
     await call(server, 'FLUSHALL', 'FT.CREATE work SCHEMA x TAG', 'FT.ALIASADD other work');
     expect((await server.client('restore', file)).err).to.include('has another search index "work"');
-    await client('restore', '--merge', 'replace', file);
+    expect((await server.client('restore', '--merge', 'replace', file)).err).to.include('until you drop');
+    await call(server, 'FT.DROPINDEX work');
     await expectAllAt(server);
   });
 
