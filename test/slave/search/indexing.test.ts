@@ -219,8 +219,9 @@ describe('the indexes of a table', () => {
   it('do not unload one that serves for one that is being built', () => {
     const slave = new SearchingSlave({ sliceSteps: Infinity, indexMemoryBytes: 8_000_000 });
     const create = (name: string): string => `FT.CREATE ${name} PREFIX 1 d: SCHEMA t TAG SORTABLE NOINDEX`;
+    slave.say(create('i'), COUNT);
     slave.write(...Array.from({ length: 50 }, (_, n) => `HSET d:${n} t ${'x'.repeat(90_000)}`));
-    slave.say(create('i'), COUNT, create('next'));
+    slave.say(COUNT, 'HSET d:0 t leaves-garbage', COUNT, create('next'));
     expect(slave.say('FT.SEARCH next * LIMIT 0 0', COUNT).join()).to.match(/^-LIMIT .*,\*1 :50$/);
   });
 

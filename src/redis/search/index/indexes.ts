@@ -259,6 +259,7 @@ export class Indexes {
   #endPass({ filling }: Pass): void {
     for (const [index, contents] of filling) {
       contents.isFilled = true;
+      index.isInService = true;
       index.builtBytes = index.bytes;
       this.#unbuilt.delete(index);
       this.#busy.add(index);
@@ -281,16 +282,16 @@ export class Indexes {
   }
 
   /**
-   * The index to evict: the largest one with much garbage, or else the largest one that is still being built, and so
-   * serves no searches, or else the largest of all.
+   * The index to evict: the largest one that serves no searches yet, or else the largest one with much garbage, or else
+   * the largest of all.
    */
   #victim(): SearchIndex | undefined {
     const loaded = [...this.byName.values()].filter(({ unloaded }) => unloaded === undefined);
     loaded.sort((one, other) => other.bytes - one.bytes);
     const gainMin = RECLAIMED_SHARE_MIN.ofLimit * this.#pool.bytesMax;
     return (
+      loaded.find(({ isInService }) => !isInService) ??
       loaded.find((one) => isWorthRebuilding(one) && one.reclaimableBytes >= gainMin) ??
-      loaded.find((one) => this.#unbuilt.has(one)) ??
       loaded[0]
     );
   }
@@ -303,6 +304,7 @@ export class Indexes {
     this.#forget(index);
     index.reset();
     index.unloaded = unloaded;
+    index.isInService &&= unloaded === undefined;
     if (unloaded === undefined) this.#unbuilt.add(index);
     else this.#tooLarge.set(index, this.#pool.bytes);
   }
