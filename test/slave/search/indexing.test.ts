@@ -216,13 +216,33 @@ describe('the indexes of a table', () => {
       ]);
   });
 
-  it('do not unload one that serves for one that is being built', () => {
-    const slave = new SearchingSlave({ sliceSteps: Infinity, indexMemoryBytes: 8_000_000 });
-    const create = (name: string): string => `FT.CREATE ${name} PREFIX 1 d: SCHEMA t TAG SORTABLE NOINDEX`;
-    slave.say(create('i'), COUNT);
-    slave.write(...Array.from({ length: 50 }, (_, n) => `HSET d:${n} t ${'x'.repeat(90_000)}`));
-    slave.say(COUNT, 'HSET d:0 t leaves-garbage', COUNT, create('next'));
-    expect(slave.say('FT.SEARCH next * LIMIT 0 0', COUNT).join()).to.match(/^-LIMIT .*,\*1 :50$/);
+  describe('with a new one that needs the memory of the old', () => {
+    const create = (name: string, prefix: string): string =>
+      `FT.CREATE ${name} PREFIX 1 ${prefix} SCHEMA t TAG SORTABLE NOINDEX`;
+    const large = (count: number, prefix: string): string[] =>
+      Array.from({ length: count }, (_, n) => `HSET ${prefix}${n} t ${'x'.repeat(90_000)}`);
+
+    function countsAfter(changes: readonly string[], meanwhile: readonly string[] = []): string {
+      const slave = new SearchingSlave({ indexMemoryBytes: 8_000_000 });
+      slave.state.host.limits.search.garbageBytes = Infinity;
+      slave.say(create('i', 'd:'), COUNT, ...large(45, 'd:'), ...large(40, 'e:'), COUNT, ...changes, COUNT);
+      slave.write(create('next', 'e:'));
+      slave.turn();
+      slave.say(...meanwhile, 'FT.SEARCH next * LIMIT 0 0');
+      return slave.say(COUNT, 'FT.SEARCH next * LIMIT 0 0').join();
+    }
+
+    it('unload the new one', () => {
+      expect(countsAfter(['HSET d:0 t short'])).to.match(/^\*1 :45,-LIMIT/);
+    });
+
+    it('unload the new one, even if it is built before the old one is rebuilt', () => {
+      expect(countsAfter([], ['FT.ALTER i SCHEMA ADD n NUMERIC'])).to.match(/^\*1 :45,-LIMIT/);
+    });
+
+    it('keep both if the old one is mostly garbage', () => {
+      expect(countsAfter(Array.from({ length: 40 }, (_, n) => `DEL d:${n}`))).to.equal('*1 :5,*1 :40');
+    });
   });
 
   it('load an unloaded one when the others have shrunk', () => {

@@ -25,6 +25,7 @@ import { parseDefinition } from '../definition/parser.ts';
 import type { MemoryPool } from '../memory.ts';
 import type { Contents } from './contents.ts';
 import { isOfKeyType } from './documents.ts';
+import { isWorthRebuilding, victimAmong } from './eviction.ts';
 import { covers, PrefixTree } from './prefix-tree.ts';
 import { SearchIndex } from './search-index.ts';
 
@@ -51,20 +52,10 @@ export const OVER_LIMIT = new Refusal(
 const FAILED = new Refusal(new Failure("ERR the index failed with an internal error, see the slave's log"));
 
 /**
- * Above this fraction of the memory limit, the index chosen by `#victim` is evicted. At the limit itself, the index
- * that tries to grow is evicted.
+ * Above this fraction of the memory limit, the index chosen by `victimAmong` is evicted. At the limit itself, the
+ * index that tries to grow is evicted.
  */
 const FULL_SHARE = 0.9;
-
-/**
- * An evicted index may hold garbage from changed or deleted documents. If the garbage exceeds the fraction `ofIndex` of
- * the index, the index is rebuilt at once. If the garbage also reaches the fraction `ofLimit` of the memory limit, the
- * index is evicted in preference to larger indexes.
- */
-const RECLAIMED_SHARE_MIN = { ofIndex: 0.25, ofLimit: 0.02 };
-
-const isWorthRebuilding = ({ reclaimableBytes, bytes }: SearchIndex): boolean =>
-  reclaimableBytes > RECLAIMED_SHARE_MIN.ofIndex * bytes;
 
 /**
  * When more keys than this await indexing, or a search is waiting, indexing keeps pace with the writers (Q6). The next
@@ -98,6 +89,8 @@ export class Indexes {
   readonly #tree = new PrefixTree<SearchIndex>();
   readonly #busy = new Set<SearchIndex>();
   readonly #unbuilt = new Set<SearchIndex>();
+  /** New and reloaded indexes that may not fit beside the others. They fit once all builds have ended. */
+  readonly #onTrial = new Set<SearchIndex>();
   /**
    * Unloaded indexes that might now fit in memory, because one of their keys was written or the other indexes have
    * shrunk. The value is the time at which the rebuild delay began.
@@ -119,12 +112,14 @@ export class Indexes {
   /** Creates or replaces an index from its stored definition. Drops the index if `record` is undefined. */
   define(name: string, record: Buffer | undefined, isNew = false): void {
     const old = this.byName.get(name);
+    const isOnTrial = old === undefined || old.unloaded !== undefined || this.#onTrial.has(old);
     if (old !== undefined) this.#drop(old);
     if (record === undefined) return;
     const index = new SearchIndex(parseDefinition(commandIn(record)), record, this.#pool);
     index.isNew = isNew;
     this.byName.set(name, index);
     this.#tree.add(index);
+    if (isOnTrial) this.#onTrial.add(index);
     this.#unbuilt.add(index);
   }
 
@@ -185,14 +180,16 @@ export class Indexes {
     return last === undefined ? 0 : slotOf(last) / SLOTS;
   }
 
-  /** Schedules a rebuild of unloaded indexes that might now fit in memory. Must be called periodically. */
+  /** Ends trials, and schedules a rebuild of unloaded indexes that might now fit. Must be called periodically. */
   reload(nowMs: number): void {
+    if (this.#unbuilt.size === 0) this.#onTrial.clear();
     for (const [index, bytes] of this.#tooLarge)
       if (this.#pool.bytes < bytes) this.#noteWorthReloading(index);
     for (const [index, since = nowMs] of this.#worthReloading) {
       this.#worthReloading.set(index, since);
       if (nowMs - since < Math.min(RELOAD_MS.first * 2 ** index.reloads, RELOAD_MS.most)) continue;
       index.reloads += 1;
+      this.#onTrial.add(index);
       this.#reset(index, undefined);
     }
   }
@@ -259,7 +256,6 @@ export class Indexes {
   #endPass({ filling }: Pass): void {
     for (const [index, contents] of filling) {
       contents.isFilled = true;
-      index.isInService = true;
       index.builtBytes = index.bytes;
       this.#unbuilt.delete(index);
       this.#busy.add(index);
@@ -278,22 +274,8 @@ export class Indexes {
       return this.#source.onError(error);
     }
     if (error === OVER_LIMIT) this.#shrink(index);
-    else if (this.#roomBytes < 0 && index.unloaded === undefined) this.#shrink(this.#victim() ?? index);
-  }
-
-  /**
-   * The index to evict: the largest one that serves no searches yet, or else the largest one with much garbage, or else
-   * the largest of all.
-   */
-  #victim(): SearchIndex | undefined {
-    const loaded = [...this.byName.values()].filter(({ unloaded }) => unloaded === undefined);
-    loaded.sort((one, other) => other.bytes - one.bytes);
-    const gainMin = RECLAIMED_SHARE_MIN.ofLimit * this.#pool.bytesMax;
-    return (
-      loaded.find(({ isInService }) => !isInService) ??
-      loaded.find((one) => isWorthRebuilding(one) && one.reclaimableBytes >= gainMin) ??
-      loaded[0]
-    );
+    else if (this.#roomBytes < 0 && index.unloaded === undefined)
+      this.#shrink(victimAmong(this.byName.values(), this.#onTrial, this.#pool.bytesMax) ?? index);
   }
 
   #shrink(index: SearchIndex): void {
@@ -304,7 +286,6 @@ export class Indexes {
     this.#forget(index);
     index.reset();
     index.unloaded = unloaded;
-    index.isInService &&= unloaded === undefined;
     if (unloaded === undefined) this.#unbuilt.add(index);
     else this.#tooLarge.set(index, this.#pool.bytes);
   }
@@ -313,6 +294,7 @@ export class Indexes {
     this.#forget(index);
     index.close();
     this.#tree.delete(index);
+    this.#onTrial.delete(index);
     this.byName.delete(index.definition.name);
   }
 

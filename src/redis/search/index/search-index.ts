@@ -45,8 +45,6 @@ export class SearchIndex {
    * instead of waiting for it (protocol, Q10).
    */
   isNew = false;
-  /** Whether the index has been built since it was defined or unloaded. A rebuild to free garbage keeps it in service. */
-  isInService = false;
   /**
    * `isAwaited`: whether a search has had to wait for the backlog. `newMarks`: the number of keys marked stale since
    * the backlog was last worked on.
