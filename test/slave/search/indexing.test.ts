@@ -240,6 +240,11 @@ describe('the indexes of a table', () => {
       expect(countsAfter([], ['FT.ALTER i SCHEMA ADD n NUMERIC'])).to.match(/^\*1 :45,-LIMIT/);
     });
 
+    it('unload the new one, even if it gets its documents later', () => {
+      const deletions = Array.from({ length: 40 }, (_, n) => `DEL e:${n}`);
+      expect(countsAfter(deletions, ['FT.INFO next', ...large(40, 'e:')])).to.match(/^\*1 :45,-LIMIT/);
+    });
+
     it('keep both if the old one is mostly garbage', () => {
       expect(countsAfter(Array.from({ length: 40 }, (_, n) => `DEL d:${n}`))).to.equal('*1 :5,*1 :40');
     });

@@ -11,27 +11,20 @@ const RECLAIMED_SHARE_MIN = { ofIndex: 0.25, ofLimit: 0.02 };
 export const isWorthRebuilding = ({ reclaimableBytes, bytes }: SearchIndex): boolean =>
   reclaimableBytes > RECLAIMED_SHARE_MIN.ofIndex * bytes;
 
+/** An index below this fraction of the memory limit is not unloaded for a larger one, however new it is. */
+const LARGE_SHARE = 0.1;
+
 /**
- * Returns the largest loaded index of the first of these groups that has one:
- *
- *   1. those with much garbage, since all indexes may fit without it;
- *   2. those `onTrial`, since applications depend on the others already;
- *   3. those that may have much garbage, if its estimate is too low;
- *   4. all.
+ * Returns the largest index with much garbage, since all may fit without that. Otherwise it returns the newest large
+ * index, since applications depend on the older ones already, or else the largest of all.
  */
-export function victimAmong(
-  indexes: Iterable<SearchIndex>,
-  onTrial: ReadonlySet<SearchIndex>,
-  bytesMax: number,
-): SearchIndex | undefined {
+export function victimAmong(indexes: Iterable<SearchIndex>, bytesMax: number): SearchIndex | undefined {
   const loaded = [...indexes].filter(({ unloaded }) => unloaded === undefined);
   loaded.sort((one, other) => other.bytes - one.bytes);
-  const isMuch = (garbage: number, { bytes }: SearchIndex): boolean =>
-    garbage > RECLAIMED_SHARE_MIN.ofIndex * bytes && garbage >= RECLAIMED_SHARE_MIN.ofLimit * bytesMax;
+  const large = loaded.filter(({ bytes }) => bytes >= LARGE_SHARE * bytesMax);
+  large.sort((one, other) => other.generation - one.generation);
+  const gainMin = RECLAIMED_SHARE_MIN.ofLimit * bytesMax;
   return (
-    loaded.find((one) => isMuch(one.bytes - one.liveBytes, one)) ??
-    loaded.find((one) => onTrial.has(one)) ??
-    loaded.find((one) => isMuch(one.reclaimableBytes, one)) ??
-    loaded[0]
+    loaded.find((one) => isWorthRebuilding(one) && one.reclaimableBytes >= gainMin) ?? large[0] ?? loaded[0]
   );
 }

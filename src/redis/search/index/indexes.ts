@@ -89,8 +89,6 @@ export class Indexes {
   readonly #tree = new PrefixTree<SearchIndex>();
   readonly #busy = new Set<SearchIndex>();
   readonly #unbuilt = new Set<SearchIndex>();
-  /** New and reloaded indexes that may not fit beside the others. They fit once all builds have ended. */
-  readonly #onTrial = new Set<SearchIndex>();
   /**
    * Unloaded indexes that might now fit in memory, because one of their keys was written or the other indexes have
    * shrunk. The value is the time at which the rebuild delay began.
@@ -99,6 +97,8 @@ export class Indexes {
   /** All other unloaded indexes. The value is the total memory in use just after the index was unloaded. */
   readonly #tooLarge = new Map<SearchIndex, number>();
   #pass: Pass | undefined;
+  /** The generation of the next index. It rises with each pass. */
+  #generation = 0;
 
   constructor(source: IndexSource) {
     this.#source = source;
@@ -112,14 +112,13 @@ export class Indexes {
   /** Creates or replaces an index from its stored definition. Drops the index if `record` is undefined. */
   define(name: string, record: Buffer | undefined, isNew = false): void {
     const old = this.byName.get(name);
-    const isOnTrial = old === undefined || old.unloaded !== undefined || this.#onTrial.has(old);
     if (old !== undefined) this.#drop(old);
     if (record === undefined) return;
     const index = new SearchIndex(parseDefinition(commandIn(record)), record, this.#pool);
     index.isNew = isNew;
+    index.generation = old?.generation ?? this.#generation;
     this.byName.set(name, index);
     this.#tree.add(index);
-    if (isOnTrial) this.#onTrial.add(index);
     this.#unbuilt.add(index);
   }
 
@@ -180,16 +179,16 @@ export class Indexes {
     return last === undefined ? 0 : slotOf(last) / SLOTS;
   }
 
-  /** Ends trials, and schedules a rebuild of unloaded indexes that might now fit. Must be called periodically. */
+  /** Schedules a rebuild of unloaded indexes that might now fit in memory. Must be called periodically. */
   reload(nowMs: number): void {
-    if (this.#unbuilt.size === 0) this.#onTrial.clear();
     for (const [index, bytes] of this.#tooLarge)
       if (this.#pool.bytes < bytes) this.#noteWorthReloading(index);
     for (const [index, since = nowMs] of this.#worthReloading) {
       this.#worthReloading.set(index, since);
       if (nowMs - since < Math.min(RELOAD_MS.first * 2 ** index.reloads, RELOAD_MS.most)) continue;
+      // An index that fails at the hard limit may displace newer ones only in its first reload.
+      if (index.reloads > 0) index.generation = this.#generation;
       index.reloads += 1;
-      this.#onTrial.add(index);
       this.#reset(index, undefined);
     }
   }
@@ -218,12 +217,7 @@ export class Indexes {
   /** Indexes the next key of the table scan. */
   #build(): void {
     noteProgress();
-    const pass = (this.#pass ??= {
-      entries: this.#source.scan()[Symbol.iterator](),
-      filling: new Map([...this.#unbuilt].map((index) => [index, index.contents])),
-      last: undefined,
-      covering: [],
-    });
+    const pass = (this.#pass ??= this.#beginPass());
     if (this.#goesOnStemming(pass)) return;
     // Discard the pass if the scan throws, because its iterator would then appear to be finished.
     this.#pass = undefined;
@@ -253,6 +247,16 @@ export class Indexes {
     return true;
   }
 
+  #beginPass(): Pass {
+    this.#generation += 1;
+    return {
+      entries: this.#source.scan()[Symbol.iterator](),
+      filling: new Map([...this.#unbuilt].map((index) => [index, index.contents])),
+      last: undefined,
+      covering: [],
+    };
+  }
+
   #endPass({ filling }: Pass): void {
     for (const [index, contents] of filling) {
       contents.isFilled = true;
@@ -274,8 +278,15 @@ export class Indexes {
       return this.#source.onError(error);
     }
     if (error === OVER_LIMIT) this.#shrink(index);
-    else if (this.#roomBytes < 0 && index.unloaded === undefined)
-      this.#shrink(victimAmong(this.byName.values(), this.#onTrial, this.#pool.bytesMax) ?? index);
+    else if (this.#roomBytes < 0 && index.unloaded === undefined) this.#makeRoom();
+  }
+
+  #makeRoom(): void {
+    const victim = victimAmong(this.byName.values(), this.#pool.bytesMax);
+    if (victim === undefined) return;
+    this.#shrink(victim);
+    // An index that did not fit counts as the newest, so that its reloads do not displace the others again and again.
+    if (victim.unloaded !== undefined) victim.generation = this.#generation;
   }
 
   #shrink(index: SearchIndex): void {
@@ -294,7 +305,6 @@ export class Indexes {
     this.#forget(index);
     index.close();
     this.#tree.delete(index);
-    this.#onTrial.delete(index);
     this.byName.delete(index.definition.name);
   }
 

@@ -46,6 +46,11 @@ export class SearchIndex {
    */
   isNew = false;
   /**
+   * Higher for a newer index, which is unloaded sooner (Q8). FT.ALTER and rebuilds keep it. Indexes that are first built
+   * together, as at a start, are of one generation.
+   */
+  generation = 0;
+  /**
    * `isAwaited`: whether a search has had to wait for the backlog. `newMarks`: the number of keys marked stale since
    * the backlog was last worked on.
    */
