@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 
-import { prng } from '../../../src/common/util/prng.ts';
-import { runJob } from '../../../src/redis/search/commands/running.ts';
-import { SearchState } from '../../../src/redis/search/commands/search-state.ts';
-import { MemoryAccount } from '../../../src/redis/search/memory.ts';
+import { prng } from '../../../../src/common/util/prng.ts';
+import { runJob } from '../../../../src/redis/search/commands/running.ts';
+import { SearchState } from '../../../../src/redis/search/commands/search-state.ts';
+import { MemoryAccount } from '../../../../src/redis/search/memory.ts';
 
 describe('the pacing of searches', () => {
   const random = prng(1);
