@@ -11,10 +11,30 @@ const STEMMED_LENGTH_MAX = 256;
 /** Returns the stem of a lower-case word. A call costs about ten microseconds. */
 export type Stemmer = (word: string) => string;
 
+/** Matches an ï unless it begins the ending of a French verb in -ir, as in "haïssait". Snowball keeps those. */
+const I_OUTSIDE_VERB_ENDING = /ï(?!(?:[st]|es?|r.*|ss(?!ement).*)?$)/g;
+
+/**
+ * RediSearch has Snowball 2, and the library an earlier version. Version 2 reads the Russian ё as е. It also finds French
+ * suffixes that begin with a diaeresis, by writing that as an H before the vowel.
+ */
+const AS_IN_SNOWBALL_2: Readonly<Record<string, (snowball: Snowball, word: string) => string>> = {
+  russian: (snowball, word) => snowball.stem(word.replaceAll('ё', 'е')),
+  french: (snowball, word) =>
+    snowball
+      .stem(word.replaceAll('ë', 'He').replace(I_OUTSIDE_VERB_ENDING, 'Hi').replace(/ïs$/, 'ï'))
+      .replaceAll('He', 'ë')
+      .replaceAll('Hi', 'ï')
+      .replaceAll('H', ''),
+};
+
 /** The Snowball library is loaded lazily, when the first word is stemmed. */
 export function stemmerOf(language: string): Stemmer {
   let snowball: Snowball | undefined;
-  const stem = (characters: string): string => (snowball ??= snowballOf(language)).stem(characters);
+  const stem = (characters: string): string => {
+    snowball ??= snowballOf(language);
+    return AS_IN_SNOWBALL_2[language]?.(snowball, characters) ?? snowball.stem(characters);
+  };
   return (word) => {
     if (word.length > STEMMED_LENGTH_MAX || /^\d*$/.test(word)) return word;
     return transformed(word, stem) ?? word;
