@@ -42,6 +42,7 @@ import {
   ringText,
   variants,
 } from '../../common/text/phrase.ts';
+import { unloadedNamesIn } from '../../common/message/index-summary.ts';
 
 /** The maximum number of down processes that are named. The rest are only counted. */
 const DOWN_SHOWN_MAX = 4;
@@ -87,7 +88,8 @@ export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): P
     firstOf(awaitedSlavesOf(state, own), (slave) => whyIncomplete(state, slave)) ??
     whyUnsettled(state) ??
     whyNeeded(state, contacts, machines.map(domainOf)) ??
-    whyIndexing(state);
+    whyIndexing(state) ??
+    whyOnlyOwnerSearches(state);
   return why && phrase`${why}${downPhrase(state, contacts)}`;
 }
 
@@ -234,6 +236,27 @@ function whyIndexing(state: State): Phrase | undefined {
       ? phrase`${namedSlave(slave)} is still building ${counted(count, 'search index', 'search indexes')}`
       : undefined;
   });
+}
+
+/**
+ * Names a search index that the owner has loaded, and no other member (Q8). One other member is enough, or a rolling
+ * restart that raises --index-memory would stall before its last machine.
+ */
+function whyOnlyOwnerSearches(state: State): Phrase | undefined {
+  const [only] = state.view.configurations;
+  const owner = only?.members[0]?.slave;
+  if (only === undefined || owner === undefined) return undefined;
+  const unloadedAt = (slave: SlaveId) => unloadedNamesIn(state.sessions.get(slave)?.report?.indexes);
+  const others = holdersOf(state, only, 0)
+    .filter((slave) => slave !== owner)
+    .map(unloadedAt);
+  const own = unloadedAt(owner);
+  const name = others[0]?.names.find(
+    (one) => !own.names.includes(one) && others.every(({ names }) => names.includes(one)),
+  );
+  return name !== undefined && own.areAll
+    ? phrase`search index "${name}" is loaded only at ${namedSlave(owner)}`
+    : undefined;
 }
 
 /** What the cluster would lack if one of the failure domains were lost. */

@@ -1,12 +1,14 @@
 /**
  * The catalog of index definitions, aliases and settings: the only search data that is persisted (protocol, Q1). Its
  * records are in the hidden database `INDEXES`, so they are logged, copied and checked like keys. A record's value is
- * the command that would recreate it, in RESP. The exception is the weight, an estimate of memory use.
+ * the command that would recreate it, in RESP. The last three are decimal numbers instead.
  *
  *     i NAME    FT.CREATE NAME …
  *     a ALIAS   FT.ALIASUPDATE ALIAS NAME
  *     c         FT.CONFIG SET OPTION VALUE …
- *     w         the weight of all indexes and aliases, as a decimal number
+ *     n NAME    the serial number of an index, which is higher for a newer one; 0 if the record is missing
+ *     l         the last serial number
+ *     w         the weight of all indexes and aliases, an estimate of their memory use
  */
 import { fault } from '../../common/fault.ts';
 import { databaseOf, INDEXES, type Key, keyElsewhere, nameOf } from '../../common/ids.ts';
@@ -24,10 +26,13 @@ const keyOf = (text: string): Key => keyElsewhere(INDEXES, text as Key); // Any 
 export const definitionKeyOf = (name: string): Key => keyOf(`i${name}`);
 export const aliasKeyOf = (alias: string): Key => keyOf(`a${alias}`);
 export const SETTINGS_KEY = keyOf('c');
+const serialKeyOf = (name: string): Key => keyOf(`n${name}`);
+const LAST_SERIAL_KEY = keyOf('l');
 const WEIGHT_KEY = keyOf('w');
 
 export const isDefinitionKey = (key: Key): boolean => key.startsWith(definitionKeyOf(''));
 export const isAliasKey = (key: Key): boolean => key.startsWith(aliasKeyOf(''));
+export const isSerialKey = (key: Key): boolean => key.startsWith(serialKeyOf(''));
 
 /** The name of the index or alias that has this key. */
 export const nameIn = (key: Key): string => nameOf(key).slice(1);
@@ -53,21 +58,38 @@ const LONG_NAME = new Refusal(
 
 export const commandIn = (value: Buffer): readonly Buffer[] => decodeReply(value) as readonly Buffer[]; // See `store`.
 
+export const numberIn = (value: Buffer | undefined): number => Number(value?.toString() ?? 0);
+
+/** The values of a map from the names of indexes, sorted by serial number, and then by name. */
+export function oldestFirst<Value>(
+  byName: ReadonlyMap<string, Value>,
+  serials: ReadonlyMap<string, number>,
+): Value[] {
+  return [...byName]
+    .map(([name, value]) => ({ name, value, serial: serials.get(name) ?? 0 }))
+    .sort((a, b) => a.serial - b.serial || (a.name < b.name ? -1 : 1))
+    .map(({ value }) => value);
+}
+
 /**
- * The commands that recreate these records, in dependency order. Each setting gets its own FT.CONFIG SET, because
- * RediSearch accepts only one per command.
+ * The commands that recreate these records, in dependency order, and older indexes first. Each setting gets its own
+ * FT.CONFIG SET, because RediSearch accepts only one per command.
  */
 export function commandsIn(records: Iterable<CatalogRecord>): (readonly Buffer[])[] {
   const all = [...records].sort(([a], [b]) => (a < b ? -1 : 1));
-  const commandsOf = (isWanted: (key: Key) => boolean): (readonly Buffer[])[] =>
-    all.filter(([key]) => isWanted(key)).map(([, { value }]) => commandIn(value));
-  const settings = commandsOf((key) => key === SETTINGS_KEY).flatMap((words) =>
+  const byName = <Value>(
+    isWanted: (key: Key) => boolean,
+    read: (value: Buffer) => Value,
+  ): Map<string, Value> =>
+    new Map(all.filter(([key]) => isWanted(key)).map(([key, { value }]) => [nameIn(key), read(value)]));
+  const settings = [...byName((key) => key === SETTINGS_KEY, commandIn).values()].flatMap((words) =>
     Array.from({ length: words.length / 2 - 1 }, (_, at) => [
       ...words.slice(0, 2),
       ...words.slice(2 * at + 2, 2 * at + 4),
     ]),
   );
-  return [...settings, ...commandsOf(isDefinitionKey), ...commandsOf(isAliasKey)];
+  const indexes = oldestFirst(byName(isDefinitionKey, commandIn), byName(isSerialKey, numberIn));
+  return [...settings, ...indexes, ...byName(isAliasKey, commandIn).values()];
 }
 
 /** All catalog records, including uncommitted changes. */
@@ -97,16 +119,26 @@ export function store(writeSet: WriteSet, key: Key, command: readonly (Buffer | 
   if (!writeSet.supports('search')) throw tooEarly('search index');
   if (nameIn(key).length > NAME_BYTES_MAX) throw LONG_NAME;
   const value = command && encodeCommand(command);
-  if (key !== SETTINGS_KEY) addWeight(writeSet, weightOf(value) - weightOf(writeSet.find(key)?.value));
+  const oldWeight = weightOf(writeSet.find(key)?.value);
+  if (key !== SETTINGS_KEY) addWeight(writeSet, weightOf(value) - oldWeight);
+  if (isDefinitionKey(key)) {
+    if (value === undefined) writeSet.delete(serialKeyOf(nameIn(key)));
+    else if (oldWeight === 0) assignSerial(writeSet, nameIn(key));
+  }
   if (value === undefined) writeSet.delete(key);
   else writeSet.set(key, value);
 }
 
+function assignSerial(writeSet: WriteSet, name: string): void {
+  const serial = numberIn(writeSet.find(LAST_SERIAL_KEY)?.value) + 1;
+  for (const key of [LAST_SERIAL_KEY, serialKeyOf(name)]) writeSet.set(key, Buffer.from(`${serial}`));
+}
+
 function addWeight(writeSet: WriteSet, more: number): void {
-  const weight = Number(writeSet.find(WEIGHT_KEY)?.value.toString() ?? 0) + more;
+  const weight = numberIn(writeSet.find(WEIGHT_KEY)?.value) + more;
   if (more > 0 && weight > WEIGHT_MAX) throw FULL;
   if (weight > 0) writeSet.set(WEIGHT_KEY, Buffer.from(`${weight}`));
-  else writeSet.delete(WEIGHT_KEY);
+  else for (const key of [WEIGHT_KEY, LAST_SERIAL_KEY]) writeSet.delete(key);
 }
 
 /** A flush that includes database 0 drops indexes and aliases (Q2). `database` is undefined for FLUSHALL. */

@@ -7,6 +7,8 @@ import type { Refusal } from '../keyspace/refusal.ts';
 export interface MemoryPool {
   bytes: number;
   readonly bytesMax: number;
+  /** The limit for each account, if it is lower than `bytesMax`. */
+  readonly accountBytesMax?: number;
   /** The error to throw when the pool is exhausted. */
   readonly refusal: Refusal;
 }
@@ -32,6 +34,7 @@ export class MemoryAccount {
   take(bytes: number): void {
     const pool = this.#pool;
     if (pool.bytes + bytes > pool.bytesMax) throw pool.refusal;
+    if (this.#bytes + bytes > (pool.accountBytesMax ?? Infinity)) throw pool.refusal;
     pool.bytes += bytes;
     this.#bytes += bytes;
   }

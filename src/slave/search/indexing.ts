@@ -63,13 +63,16 @@ export function isIndexingDue(state: State): boolean {
 export function indexSome(state: State): void {
   state.search?.forgetIdle();
   const replica = indexedReplicaOf(state);
-  replica?.table.search?.indexes.reload(state.host.now);
-  if (replica === undefined || !isIndexingDue(state)) return;
-  const search = searchStateOf(state);
-  unlessBroken(state.host, replica.table, () =>
-    indexesOf(state, replica).work(() => search.sliceTimer(SLICE_MS)),
-  );
-  state.isReportDue = true;
+  if (replica === undefined) return;
+  if (isIndexingDue(state)) {
+    const search = searchStateOf(state);
+    unlessBroken(state.host, replica.table, () =>
+      indexesOf(state, replica).work(() => search.sliceTimer(SLICE_MS)),
+    );
+    state.isReportDue = true;
+  }
+  // After the work, so that no report shows an index as unloaded whose reload is due.
+  replica.table.search?.indexes.reload(state.host.now);
 }
 
 function sourceOf(state: State, replica: Replica): IndexSource {
@@ -91,6 +94,10 @@ function sourceOf(state: State, replica: Replica): IndexSource {
     clock: searchStateOf(state).clock,
     bytesMax: indexMemoryBytes,
     garbageMin: host.limits.search.garbageBytes,
+    onLoadChange(name, isLoaded) {
+      state.isReportDue = true;
+      config.onIndexLoadChange?.(name, isLoaded);
+    },
     onError(error) {
       if (onBug === undefined || error instanceof StoreFailure || error instanceof BrokenStore) throw error;
       onBug('indexing', error);

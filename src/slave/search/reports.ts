@@ -18,7 +18,7 @@ function reportOf(index: SearchIndex, indexes: Indexes): IndexReport {
   const loaded = progress === undefined ? 'ready' : 'building';
   return {
     name: definition.name,
-    documents: contents.live.count,
+    documents: unloaded === undefined ? contents.live.count : 0,
     bytes,
     progress: progress ?? Number(unloaded === undefined),
     state: unloaded === undefined ? loaded : unloaded === OVER_LIMIT ? 'over-limit' : 'failed',

@@ -4,7 +4,7 @@
  */
 import { INDEXES, type Key } from '../../common/ids.ts';
 import type { Indexes } from '../../redis/search/index/indexes.ts';
-import { isDefinitionKey, nameIn } from '../../redis/search/catalog.ts';
+import { isDefinitionKey, isSerialKey, nameIn, numberIn } from '../../redis/search/catalog.ts';
 import type { Written } from '../log/entry.ts';
 import type { Entry } from '../../redis/keyspace/entry.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
@@ -39,5 +39,6 @@ export function noteRecord(
   const value = bytes && Buffer.from(bytes);
   if (value === undefined) catalog.delete(key);
   else catalog.set(key, { value, isCollection: false, expiresAt: NEVER });
+  if (isSerialKey(key)) indexes.noteSerial(nameIn(key), value && numberIn(value));
   if (isDefinitionKey(key)) indexes.define(nameIn(key), value, created.delete(nameIn(key)));
 }

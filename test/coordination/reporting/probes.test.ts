@@ -139,6 +139,14 @@ describe('whether it is safe to lose a machine', () => {
     expect(safe(bench, {}, owner)).to.equal('ok');
   });
 
+  it('is not so while only the master has room for a search index', () => {
+    const { bench, owner, copy } = cluster();
+    for (const name of 'abc') report(bench, name, { indexes: summaryOf({ name: 'i', state: 'over-limit' }) });
+    expect(safe(bench, {}, copy)).to.equal('ok');
+    report(bench, owner, { indexes: summaryOf({ name: 'i' }) });
+    expect(safe(bench, {}, copy)).to.equal(`search index "i" is loaded only at slave ${owner}`);
+  });
+
   it('is not so after a quick restart of the master, until it serves again', () => {
     const { bench, owner } = cluster();
     bench.reboot(owner);

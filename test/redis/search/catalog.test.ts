@@ -1,3 +1,6 @@
+import { expect } from 'chai';
+
+import { SearchingSlave } from '../../slave/search/searching-slave.ts';
 import { expectTalk } from '../types/model.ts';
 import { searchModel } from './model.ts';
 
@@ -30,6 +33,15 @@ describe('the catalog of search', () => {
        FT._CATALOG → []`,
       searchModel(),
     );
+  });
+
+  it('lists older indexes first, so that a restore keeps their order', () => {
+    const slave = new SearchingSlave();
+    slave.write(...[...'cba'].map((name) => `FT.CREATE ${name} SCHEMA t TAG`));
+    slave.write('FT.ALTER c SCHEMA ADD u TAG', 'FT.DROPINDEX b', 'FT.CREATE b SCHEMA t TAG');
+    expect(slave.say('FT._CATALOG')[0].match(/(?<=FT.CREATE )\w/g)).to.deep.equal([...'cab']);
+    slave.write(...[...'abc'].map((name) => `FT.DROPINDEX ${name}`));
+    expect(slave.state.replicas[0].table.search.catalog.size).to.equal(0);
   });
 
   it('has the settings that differ from their defaults', () => {

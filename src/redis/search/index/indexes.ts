@@ -22,10 +22,9 @@ import { Refusal } from '../../keyspace/refusal.ts';
 import type { ReadView } from '../../keyspace/write-set.ts';
 import { commandIn } from '../catalog.ts';
 import { parseDefinition } from '../definition/parser.ts';
-import type { MemoryPool } from '../memory.ts';
 import type { Contents } from './contents.ts';
 import { isOfKeyType } from './documents.ts';
-import { isWorthRebuilding, victimAmong } from './eviction.ts';
+import { IndexMemory, isWorthRebuilding } from './index-memory.ts';
 import { covers, PrefixTree } from './prefix-tree.ts';
 import { SearchIndex } from './search-index.ts';
 
@@ -41,21 +40,17 @@ export interface IndexSource {
   readonly garbageMin: number;
   /** Called with an error that has broken an index. Rethrows errors that concern the whole slave. */
   onError(error: unknown): void;
+  /** Called when an index is unloaded for lack of memory, and when an unloaded index is complete again. */
+  readonly onLoadChange?: ((name: string, isLoaded: boolean) => void) | undefined;
 }
 
 export const OVER_LIMIT = new Refusal(
   fault(
     'LIMIT',
-    'the index has outgrown --index-memory: raise the limit, drop an index without DD, or delete documents by key, then wait for the index to be rebuilt',
+    'the index does not fit in --index-memory: raise the limit, drop an index without DD, or delete documents by key, then wait for the index to be rebuilt',
   ),
 );
 const FAILED = new Refusal(new Failure("ERR the index failed with an internal error, see the slave's log"));
-
-/**
- * Above this fraction of the memory limit, the index chosen by `victimAmong` is evicted. At the limit itself, the
- * index that tries to grow is evicted.
- */
-const FULL_SHARE = 0.9;
 
 /**
  * When more keys than this await indexing, or a search is waiting, indexing keeps pace with the writers (Q6). The next
@@ -65,10 +60,8 @@ const BACKLOG_MAX = 10_000;
 const PACED_MARKS_MAX = 2_048;
 const PACED_MS_MAX = 50;
 
-/**
- * The delay before an unloaded index is rebuilt. It doubles with each attempt, because a failed build is wasted work.
- */
-const RELOAD_MS = { first: 30_000, most: 1_800_000 };
+/** How often `reload` looks at all indexes, unless a build has ended or an index has given up its memory. */
+const REVIEW_MS = 1_000;
 
 interface Pass {
   readonly entries: Iterator<readonly [Key, Entry]>;
@@ -82,27 +75,24 @@ interface Pass {
   covering: readonly SearchIndex[];
 }
 
+function checkLoaded({ unloaded }: SearchIndex): void {
+  if (unloaded !== undefined) throw unloaded;
+}
+
 export class Indexes {
   readonly byName = new Map<string, SearchIndex>();
   readonly #source: IndexSource;
-  readonly #pool: MemoryPool;
+  readonly #memory: IndexMemory;
   readonly #tree = new PrefixTree<SearchIndex>();
   readonly #busy = new Set<SearchIndex>();
   readonly #unbuilt = new Set<SearchIndex>();
-  /**
-   * Unloaded indexes that might now fit in memory, because one of their keys was written or the other indexes have
-   * shrunk. The value is the time at which the rebuild delay began.
-   */
-  readonly #worthReloading = new Map<SearchIndex, number | undefined>();
-  /** All other unloaded indexes. The value is the total memory in use just after the index was unloaded. */
-  readonly #tooLarge = new Map<SearchIndex, number>();
+  readonly #unloaded = new Set<SearchIndex>();
   #pass: Pass | undefined;
-  /** The generation of the next index. It rises with each pass. */
-  #generation = 0;
+  #reviewAt = -Infinity;
 
   constructor(source: IndexSource) {
     this.#source = source;
-    this.#pool = { bytes: 0, bytesMax: source.bytesMax, refusal: OVER_LIMIT };
+    this.#memory = new IndexMemory(this.byName, source.bytesMax, OVER_LIMIT);
   }
 
   get hasWork(): boolean {
@@ -113,13 +103,18 @@ export class Indexes {
   define(name: string, record: Buffer | undefined, isNew = false): void {
     const old = this.byName.get(name);
     if (old !== undefined) this.#drop(old);
+    this.#memory.noteDefinition();
     if (record === undefined) return;
-    const index = new SearchIndex(parseDefinition(commandIn(record)), record, this.#pool);
+    const index = new SearchIndex(parseDefinition(commandIn(record)), record, this.#memory.pool);
     index.isNew = isNew;
-    index.generation = old?.generation ?? this.#generation;
     this.byName.set(name, index);
     this.#tree.add(index);
     this.#unbuilt.add(index);
+  }
+
+  /** Sets or deletes the serial number of an index, before or after its definition. */
+  noteSerial(name: string, serial: number | undefined): void {
+    this.#memory.noteSerial(name, serial);
   }
 
   /** Marks a written key of database 0 as stale in the indexes that cover it. The key's name is `bytes[from..to)`. */
@@ -129,9 +124,9 @@ export class Indexes {
     const name = bytes.toString('latin1', from, to) as Key; // Any bytes can be a key.
     for (const index of candidates) {
       if (!covers(index.definition, name)) continue;
-      if (index.unloaded === undefined) index.mark(name, isCollection);
-      else this.#noteWorthReloading(index);
+      if (index.unloaded === undefined || this.#memory.trials.has(index)) index.mark(name, isCollection);
       if (index.hasWork || index.broken !== undefined) this.#busy.add(index);
+      this.#makeRoom();
     }
   }
 
@@ -164,37 +159,36 @@ export class Indexes {
    */
   catchUp(index: SearchIndex, isLate: () => boolean): boolean {
     this.#check(index);
+    checkLoaded(index);
     while (this.#unbuilt.has(index) && !isLate()) this.#build();
     this.#workOn(index, () => index.isCurrent || !index.hasWork, isLate, this.#source.clock() + PACED_MS_MAX);
     if (index.hasWork) this.#busy.add(index);
-    if (index.unloaded !== undefined) throw index.unloaded;
+    checkLoaded(index);
     index.isAwaited = !index.isCurrent;
     return index.isCurrent;
   }
 
   /** The progress of the index's build, from 0 to 1. Undefined if the index is not being built. */
   progressOf(index: SearchIndex): number | undefined {
-    if (!this.#unbuilt.has(index)) return undefined;
+    if (!this.#unbuilt.has(index) || index.unloaded !== undefined) return undefined;
     const last = this.#pass?.filling.has(index) === true ? this.#pass.last : undefined;
     return last === undefined ? 0 : slotOf(last) / SLOTS;
   }
 
   /** Schedules a rebuild of unloaded indexes that might now fit in memory. Must be called periodically. */
   reload(nowMs: number): void {
-    for (const [index, bytes] of this.#tooLarge)
-      if (this.#pool.bytes < bytes) this.#noteWorthReloading(index);
-    for (const [index, since = nowMs] of this.#worthReloading) {
-      this.#worthReloading.set(index, since);
-      if (nowMs - since < Math.min(RELOAD_MS.first * 2 ** index.reloads, RELOAD_MS.most)) continue;
-      // An index that fails at the hard limit may displace newer ones only in its first reload.
-      if (index.reloads > 0) index.generation = this.#generation;
-      index.reloads += 1;
-      this.#reset(index, undefined);
+    // The rows that queries add for uncommitted documents are not followed by `#check`.
+    this.#makeRoom();
+    if (this.#unloaded.size === 0) return this.#memory.endTrials();
+    if (nowMs < this.#reviewAt) return;
+    for (const index of this.#memory.dueReloads()) this.#reset(index, undefined);
+    for (const index of this.#memory.dueTrials(nowMs)) {
+      this.#memory.trials.add(index);
+      this.#unbuilt.add(index);
+      // Pace the trial like an index that a search waits for, or steady writes could keep it from ever ending.
+      index.isAwaited = true;
     }
-  }
-
-  #noteWorthReloading(index: SearchIndex): void {
-    if (this.#tooLarge.delete(index)) this.#worthReloading.set(index, undefined);
+    this.#reviewAt = nowMs + REVIEW_MS;
   }
 
   #workOn(index: SearchIndex, isDone: () => boolean, isLate: () => boolean, pacedUntil: number): void {
@@ -211,7 +205,18 @@ export class Indexes {
       if (owed >= 0 && this.#source.clock() > pacedUntil) owed = -1;
     }
     this.#check(index);
-    index.compactIfDue(this.#source.garbageMin, this.#roomBytes);
+    if (index.neededBytes > 0 && index.isCurrent) this.#noteReloaded(index);
+    index.compactIfDue(this.#source.garbageMin, this.#memory.freeBytes);
+  }
+
+  #noteReloaded(index: SearchIndex): void {
+    this.#memory.trials.delete(index);
+    this.#unloaded.delete(index);
+    index.unloaded = undefined;
+    index.neededBytes = 0;
+    index.isAwaited = false;
+    this.#reviewAt = -Infinity;
+    this.#source.onLoadChange?.(index.definition.name, true);
   }
 
   /** Indexes the next key of the table scan. */
@@ -231,6 +236,7 @@ export class Indexes {
       const contents = pass.filling.get(index);
       if (contents?.listsKeys === true || isOfKeyType(entry, index.definition))
         contents?.fill(pass.last, this.#source.committed);
+      this.#makeRoom();
     }
     for (const index of indexes) this.#check(index);
   }
@@ -248,7 +254,6 @@ export class Indexes {
   }
 
   #beginPass(): Pass {
-    this.#generation += 1;
     return {
       entries: this.#source.scan()[Symbol.iterator](),
       filling: new Map([...this.#unbuilt].map((index) => [index, index.contents])),
@@ -258,6 +263,7 @@ export class Indexes {
   }
 
   #endPass({ filling }: Pass): void {
+    this.#reviewAt = -Infinity;
     for (const [index, contents] of filling) {
       contents.isFilled = true;
       index.builtBytes = index.bytes;
@@ -266,39 +272,37 @@ export class Indexes {
     }
   }
 
-  get #roomBytes(): number {
-    return FULL_SHARE * this.#pool.bytesMax - this.#pool.bytes;
-  }
-
   /** Resets a broken index, and enforces the memory limit. Must be called after each change to an index. */
   #check(index: SearchIndex): void {
     const error = index.broken?.error;
     if (error !== undefined && error !== OVER_LIMIT) {
-      this.#reset(index, FAILED);
+      this.#unload(index, FAILED);
       return this.#source.onError(error);
     }
     if (error === OVER_LIMIT) this.#shrink(index);
-    else if (this.#roomBytes < 0 && index.unloaded === undefined) this.#makeRoom();
+    this.#makeRoom();
   }
 
   #makeRoom(): void {
-    const victim = victimAmong(this.byName.values(), this.#pool.bytesMax);
-    if (victim === undefined) return;
-    this.#shrink(victim);
-    // An index that did not fit counts as the newest, so that its reloads do not displace the others again and again.
-    if (victim.unloaded !== undefined) victim.generation = this.#generation;
+    if (this.#memory.freeBytes < 0) for (const victim of this.#memory.victims()) this.#shrink(victim);
   }
 
   #shrink(index: SearchIndex): void {
-    this.#reset(index, isWorthRebuilding(index) ? undefined : OVER_LIMIT);
+    if (isWorthRebuilding(index)) return this.#reset(index, undefined);
+    if (index.neededBytes === 0) this.#source.onLoadChange?.(index.definition.name, false);
+    this.#unload(index, OVER_LIMIT);
+  }
+
+  #unload(index: SearchIndex, refusal: Refusal): void {
+    if (index.unloaded === undefined) this.#memory.noteUnloading(index);
+    this.#reset(index, refusal);
   }
 
   #reset(index: SearchIndex, unloaded: Refusal | undefined): void {
     this.#forget(index);
     index.reset();
     index.unloaded = unloaded;
-    if (unloaded === undefined) this.#unbuilt.add(index);
-    else this.#tooLarge.set(index, this.#pool.bytes);
+    (unloaded === undefined ? this.#unbuilt : this.#unloaded).add(index);
   }
 
   #drop(index: SearchIndex): void {
@@ -311,8 +315,9 @@ export class Indexes {
   #forget(index: SearchIndex): void {
     this.#busy.delete(index);
     this.#unbuilt.delete(index);
-    this.#worthReloading.delete(index);
-    this.#tooLarge.delete(index);
+    this.#unloaded.delete(index);
+    this.#memory.trials.delete(index);
+    this.#reviewAt = -Infinity;
     this.#pass?.filling.delete(index);
   }
 }

@@ -37,7 +37,7 @@ export class SearchIndex {
   contents: Contents;
   /**
    * The error that searches get while the index is unloaded, after an internal error or for lack of memory. Its
-   * contents stay empty then.
+   * contents stay empty then, except during a trial (`index-memory.ts`).
    */
   unloaded: Refusal | undefined;
   /**
@@ -46,18 +46,13 @@ export class SearchIndex {
    */
   isNew = false;
   /**
-   * Higher for a newer index, which is unloaded sooner (Q8). FT.ALTER and rebuilds keep it. Indexes that are first built
-   * together, as at a start, are of one generation.
-   */
-  generation = 0;
-  /**
    * `isAwaited`: whether a search has had to wait for the backlog. `newMarks`: the number of keys marked stale since
    * the backlog was last worked on.
    */
   isAwaited = false;
   newMarks = 0;
-  /** The number of times the index has been rebuilt after being unloaded. */
-  reloads = 0;
+  /** The room that a reload waits for. 0 if the index has been complete since it was last unloaded. */
+  neededBytes = 0;
   /** The size of the contents when they were built or compacted, and so had no garbage. */
   builtBytes = 0;
   uses = 0;

@@ -15,6 +15,7 @@ import { type Taken, takeIdentity } from '../store-identity.ts';
 import { BacklogOnDisk } from './backlog-files.ts';
 import { memoryLimitBytes } from '../../../common/io/resources.ts';
 import { fullHeapTest } from '../../../common/io/garbage.ts';
+import { quoted } from '../../../common/text/quoted.ts';
 
 /** An upper bound on the log records that a slave can write per millisecond. */
 const RECORDS_A_MS = 1_000;
@@ -45,6 +46,7 @@ export async function readStore(
         backlogFiles,
         backlogSizeBytes,
         indexMemoryBytes: config.indexMemoryBytes || memoryLimitBytes / 4,
+        onIndexLoadChange: indexChangesTo(log),
         isHeapFull: fullHeapTest(memoryLimitBytes),
         copyRate,
         scrubIntervalMs,
@@ -89,5 +91,13 @@ function bugsTo(log: Log): NonNullable<Config['onBug']> {
     lines.warn(
       `internal error in ${JSON.stringify(command)}, which did nothing; please report this: ${what}`,
     );
+  };
+}
+
+function indexChangesTo(log: Log): NonNullable<Config['onIndexLoadChange']> {
+  return (name, isLoaded) => {
+    const title = `search index ${quoted(Buffer.from(name, 'latin1'))}`;
+    if (isLoaded) log.info(`${title} is loaded again`);
+    else log.warn(`${title} does not fit in --index-memory, and is unloaded`);
   };
 }

@@ -1,0 +1,208 @@
+import { expect } from 'chai';
+
+import { below, prng } from '../../../../src/common/util/prng.ts';
+import { indexReportsOf } from '../../../../src/slave/search/reports.ts';
+import { documents, SearchingSlave } from '../../../slave/search/searching-slave.ts';
+
+const CREATE = 'FT.CREATE i PREFIX 1 d: SCHEMA n NUMERIC';
+const COUNT = 'FT.SEARCH i * LIMIT 0 0';
+
+const create = (name: string, prefix = `${name}:`): string =>
+  `FT.CREATE ${name} PREFIX 1 ${prefix} SCHEMA t TAG SORTABLE NOINDEX`;
+
+function finishWork(slave: SearchingSlave): void {
+  for (let turn = 0; turn === 0 || slave.state.replicas[0].table.search?.indexes.hasWork; turn += 1) {
+    expect(turn, 'turns without an end of the builds').to.be.below(5_000);
+    slave.turn();
+  }
+}
+
+/** Lets enough time pass for so many rounds of trials. */
+function passRounds(slave: SearchingSlave, count: number): void {
+  for (let round = 0; round < count; round += 1) {
+    finishWork(slave);
+    slave.slave.bench.now += 11_000;
+  }
+  finishWork(slave);
+}
+
+const ROOM = 11;
+/** An index grows in chunks that double. These numbers of documents fill them exactly. */
+const SIZES = [0, 1, 3, 7, 15];
+const VALUE = 'x'.repeat(90_000);
+
+/** A slave whose indexes have room for `ROOM` documents in all, and the number of documents of each, oldest first. */
+class CrowdedSlave {
+  readonly slave = new SearchingSlave({ sliceSteps: 3, indexMemoryBytes: (ROOM + 0.9) * VALUE.length });
+  readonly sizes = new Map<string, number>();
+  readonly changes: string[] = [];
+
+  constructor(sizes = {}) {
+    this.slave.state.config.onIndexLoadChange = (name, isLoaded) =>
+      this.changes.push(`${isLoaded ? '+' : '-'}${name}`);
+    for (const [name, size] of Object.entries(sizes)) this.resize(name, size);
+    finishWork(this.slave);
+  }
+
+  get loaded(): string[] {
+    const reports = indexReportsOf(this.slave.state);
+    return [...this.sizes.keys()].filter(
+      (name) => reports.find((one) => one.name === name).state !== 'over-limit',
+    );
+  }
+
+  resize(name: string, size: number): void {
+    if (!this.sizes.has(name)) this.slave.write(create(name));
+    const old = this.sizes.get(name) ?? 0;
+    for (let n = old; n < size; n += 1) this.slave.write(`HSET ${name}:${n} t ${VALUE}`);
+    for (let n = size; n < old; n += 1) this.slave.write(`DEL ${name}:${n}`);
+    this.sizes.set(name, size);
+  }
+
+  drop(name: string): void {
+    this.resize(name, 0);
+    this.slave.write(`FT.DROPINDEX ${name}`);
+    this.sizes.delete(name);
+  }
+
+  /** Discards all that is in memory, as a restart does. */
+  restart(): void {
+    this.slave.state.replicas[0].table.search = undefined;
+    finishWork(this.slave);
+  }
+}
+
+describe('indexes with too little memory', () => {
+  it('unload the one that outgrows their memory, take writes, and load it when it fits again', () => {
+    const slave = new SearchingSlave({ sliceSteps: Infinity, indexMemoryBytes: 150_000 });
+    const many = documents(3_000);
+    slave.say(CREATE, 'FT.CREATE small PREFIX 1 s: SCHEMA n NUMERIC', 'HSET s:1 n 1');
+    slave.write(...many);
+    expect(slave.say(COUNT, 'FT.SEARCH small * LIMIT 0 0').join()).to.match(
+      /^-LIMIT .*--index-memory.*,\*1 :1$/,
+    );
+    expect(indexReportsOf(slave.state).map(({ state }) => state)).to.have.members(['over-limit', 'ready']);
+    slave.write(...many.slice(5).map((line) => `DEL ${line.split(' ')[1]}`));
+    passRounds(slave, 2);
+    expect(slave.say(COUNT)).to.deep.equal(['*1 :5']);
+  });
+
+  it('do not unload one for the garbage of another', () => {
+    const slave = new SearchingSlave({ sliceSteps: Infinity, indexMemoryBytes: 2_000_000 });
+    slave.state.host.limits.search.garbageBytes = Infinity;
+    slave.say(
+      'FT.CREATE i PREFIX 1 d: SCHEMA t TAG SORTABLE',
+      'FT.CREATE hot PREFIX 1 h: SCHEMA t TAG SORTABLE',
+    );
+    slave.say(`HSET d:1 t ${'x'.repeat(1_100_000)}`, `HSET h:1 t ${'y'.repeat(20_000)}`, COUNT);
+    for (let turn = 0; turn < 60; turn += 1)
+      expect(slave.say('HINCRBY h:1 n 1', 'FT.SEARCH hot * LIMIT 0 0', COUNT).slice(1)).to.deep.equal([
+        '*1 :1',
+        '*1 :1',
+      ]);
+  });
+
+  describe('with a new one that needs the memory of the old', () => {
+    const large = (count: number, prefix: string): string[] =>
+      Array.from({ length: count }, (_, n) => `HSET ${prefix}${n} t ${'x'.repeat(90_000)}`);
+
+    function countsAfter(changes: readonly string[], meanwhile: readonly string[] = []): string {
+      const slave = new SearchingSlave({ indexMemoryBytes: 7_200_000 });
+      slave.state.host.limits.search.garbageBytes = Infinity;
+      slave.say(create('i', 'd:'), COUNT, ...large(45, 'd:'), ...large(40, 'e:'), COUNT, ...changes, COUNT);
+      slave.write(create('next', 'e:'));
+      slave.turn();
+      slave.say(...meanwhile, 'FT.SEARCH next * LIMIT 0 0');
+      return slave.say(COUNT, 'FT.SEARCH next * LIMIT 0 0').join();
+    }
+
+    it('unload the new one', () => {
+      expect(countsAfter(['HSET d:0 t short'])).to.match(/^\*1 :45,-LIMIT/);
+    });
+
+    it('unload the new one, even if it is built before the old one is rebuilt', () => {
+      expect(countsAfter([], ['FT.ALTER i SCHEMA ADD n NUMERIC'])).to.match(/^\*1 :45,-LIMIT/);
+    });
+
+    it('unload the new one, even if it gets its documents later', () => {
+      const deletions = Array.from({ length: 40 }, (_, n) => `DEL e:${n}`);
+      expect(countsAfter(deletions, ['FT.INFO next', ...large(40, 'e:')])).to.match(/^\*1 :45,-LIMIT/);
+    });
+
+    it('keep both if the old one is mostly garbage', () => {
+      expect(countsAfter(Array.from({ length: 40 }, (_, n) => `DEL d:${n}`))).to.equal('*1 :5,*1 :40');
+    });
+  });
+
+  it('load an unloaded one when the others have shrunk', () => {
+    const slave = new SearchingSlave({ sliceSteps: Infinity, indexMemoryBytes: 2_000_000 });
+    slave.say(
+      'FT.CREATE j PREFIX 1 j: SCHEMA t TAG SORTABLE',
+      'FT.CREATE i PREFIX 1 d: SCHEMA t TAG SORTABLE',
+    );
+    slave.say(`HSET j:1 t ${'y'.repeat(900_000)}`, 'FT.SEARCH j * LIMIT 0 0');
+    slave.turn();
+    slave.write(`HSET d:1 t ${'x'.repeat(1_100_000)}`);
+    expect(slave.say(COUNT)[0]).to.match(/^-LIMIT/);
+    slave.write('DEL j:1');
+    for (let turn = 0; turn < 5; turn += 1) slave.turn();
+    slave.slave.bench.now += 1_000;
+    slave.turn();
+    expect(slave.say(COUNT)).to.deep.equal(['*1 :1']);
+  });
+
+  it('keep the older one through FT.ALTER, restarts and the trials of a newer one', () => {
+    const crowd = new CrowdedSlave({ old: 6, new: 6 });
+    crowd.slave.write('FT.ALTER old SCHEMA ADD n NUMERIC');
+    crowd.restart();
+    passRounds(crowd.slave, 3);
+    expect(crowd.changes).to.deep.equal(['-new', '-new']);
+    crowd.drop('old');
+    finishWork(crowd.slave);
+    expect(crowd.changes.slice(2)).to.deep.equal(['+new']);
+  });
+
+  it('reload at once what an older one displaced before it proved too large', () => {
+    const crowd = new CrowdedSlave({ old: 1, new: 6 });
+    crowd.resize('old', 12);
+    finishWork(crowd.slave);
+    expect(crowd.loaded).to.deep.equal(['new']);
+    passRounds(crowd.slave, 3);
+    expect(crowd.changes).to.deep.equal(['-new', '-old', '+new']);
+  });
+
+  for (let seed = 1; seed <= 20; seed += 1)
+    it(`come to rest with all that fit, and with the oldest after a restart (seed ${seed})`, () => {
+      const random = prng(seed);
+      const crowd = new CrowdedSlave({ first: 1 });
+      const { slave, sizes, changes } = crowd;
+      const usedRoom = (): number =>
+        Math.floor(indexReportsOf(slave.state).reduce((sum, { bytes }) => sum + bytes, 0) / VALUE.length);
+      for (let step = 0; step < 20; step += 1) {
+        const name = 'abcd'[below(random, 4)];
+        if (below(random, 5) === 0) crowd.drop(name);
+        else crowd.resize(name, SIZES[below(random, SIZES.length)]);
+        if (below(random, 3) === 0) slave.slave.bench.now += 11_000;
+        for (let turn = below(random, 12); turn > 0; turn -= 1) slave.turn();
+        expect(usedRoom()).to.be.at.most(ROOM);
+      }
+      finishWork(slave);
+      // The last round has seemed long if the clock jumped during it.
+      slave.slave.bench.now += 1_800_000;
+      passRounds(slave, sizes.size);
+      expect(changes.splice(0)).not.to.include('-first');
+      passRounds(slave, sizes.size);
+      expect(changes).to.deep.equal([]);
+      for (const [name, size] of sizes)
+        if (crowd.loaded.includes(name))
+          expect(slave.say(`FT.SEARCH ${name} * LIMIT 0 0`)).to.deep.equal([`*1 :${size}`]);
+        else expect(size).to.be.above(ROOM - usedRoom());
+      crowd.restart();
+      passRounds(slave, sizes.size);
+      let room = ROOM;
+      for (const [name, size] of sizes) {
+        expect(crowd.loaded.includes(name), name).to.equal(size <= room);
+        if (size <= room) room -= size;
+      }
+    });
+});
