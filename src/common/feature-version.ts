@@ -11,7 +11,7 @@
 import { isFounded, type View } from './view.ts';
 
 /** The highest feature version that this build supports. */
-export const FEATURE_VERSION = 11;
+export const FEATURE_VERSION = 12;
 
 /** The feature version that introduces each feature. At version 0, the metadata log (journal) is not replicated. */
 const FEATURE_VERSIONS = {
@@ -111,6 +111,9 @@ const FEATURE_VERSIONS = {
 
   /** The catalog of search indexes, and their commands. */
   search: 11,
+
+  /** The catalog numbers search indexes in the order of their creation. */
+  'index-serials': 12,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

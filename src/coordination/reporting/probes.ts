@@ -240,7 +240,8 @@ function whyIndexing(state: State): Phrase | undefined {
 
 /**
  * Names a search index that the owner has loaded, and no other member (Q8). One other member is enough, or a rolling
- * restart that raises --index-memory would stall before its last machine.
+ * restart that raises --index-memory would stall before its last machine. Nor does it stall if the owner lacks an
+ * index that the others have, since restarting the owner ends that difference.
  */
 function whyOnlyOwnerSearches(state: State): Phrase | undefined {
   const [only] = state.view.configurations;
@@ -251,10 +252,9 @@ function whyOnlyOwnerSearches(state: State): Phrase | undefined {
     .filter((slave) => slave !== owner)
     .map(unloadedAt);
   const own = unloadedAt(owner);
-  const name = others[0]?.names.find(
-    (one) => !own.names.includes(one) && others.every(({ names }) => names.includes(one)),
-  );
-  return name !== undefined && own.areAll
+  const othersLack = (name: string): boolean => others.every(({ names }) => names.includes(name));
+  const name = others[0]?.names.find((one) => !own.names.includes(one) && othersLack(one));
+  return name !== undefined && own.areAll && own.names.every(othersLack)
     ? phrase`search index "${name}" is loaded only at ${namedSlave(owner)}`
     : undefined;
 }

@@ -123,7 +123,7 @@ export function store(writeSet: WriteSet, key: Key, command: readonly (Buffer | 
   if (key !== SETTINGS_KEY) addWeight(writeSet, weightOf(value) - oldWeight);
   if (isDefinitionKey(key)) {
     if (value === undefined) writeSet.delete(serialKeyOf(nameIn(key)));
-    else if (oldWeight === 0) assignSerial(writeSet, nameIn(key));
+    else if (oldWeight === 0 && writeSet.supports('index-serials')) assignSerial(writeSet, nameIn(key));
   }
   if (value === undefined) writeSet.delete(key);
   else writeSet.set(key, value);

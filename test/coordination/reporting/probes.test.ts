@@ -145,6 +145,8 @@ describe('whether it is safe to lose a machine', () => {
     expect(safe(bench, {}, copy)).to.equal('ok');
     report(bench, owner, { indexes: summaryOf({ name: 'i' }) });
     expect(safe(bench, {}, copy)).to.equal(`search index "i" is loaded only at slave ${owner}`);
+    report(bench, owner, { indexes: summaryOf({ name: 'i' }, { name: 'j', state: 'over-limit' }) });
+    expect(safe(bench, {}, copy)).to.equal('ok');
   });
 
   it('is not so after a quick restart of the master, until it serves again', () => {

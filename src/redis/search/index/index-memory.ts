@@ -3,29 +3,42 @@
  * it fits beside the older loaded ones. Its age is in the catalog, so every replica and every start has the same order.
  *
  * An unloaded index returns in one of two ways:
- *   - It is *reloaded* as soon as the older ones leave more room than it is known to need. It may displace newer ones.
- *   - Whether it has shrunk is unknown, so it is built *on trial* now and then. It then uses only free memory, and
- *     counts as unloaded until it is complete.
+ *   - It is *reloaded* when the older ones leave more room than it is known to need, or when it has fewer keys than
+ *     those that did not fit. It may displace newer ones.
+ *   - Now and then it is built *on trial*, which also counts its keys. It then uses only free memory, and counts as
+ *     unloaded until it is complete.
  */
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { oldestFirst } from '../catalog.ts';
 import type { MemoryPool } from '../memory.ts';
-import type { SearchIndex } from './search-index.ts';
+import type { SearchIndex, Shortage } from './search-index.ts';
 
 /** An index whose garbage may exceed this fraction of its size is rebuilt instead of unloaded. */
 const RECLAIMED_SHARE_MIN = 0.25;
 
-/** It is also rebuilt to make room for other indexes, if its estimated garbage is this fraction of the limit. */
-const WASTED_SHARE_MIN = 0.02;
+/**
+ * Such indexes are also rebuilt to make room for others. Each must have an estimated `ofIndex` of garbage. Since a
+ * rebuild scans the table, all together must free `ofLimit` of the memory.
+ */
+const GARBAGE_SHARE_MIN = { ofIndex: 0.1, ofLimit: 0.02 };
 
 /** Each failed reload raises an index's known need by at least the limit divided by this, so reloads come to an end. */
 const RELOADS_MAX = 16;
+
+/** The most indexes in one round of trials. All that cover a key read it in one step. */
+const TRIALS_MAX = 100;
 
 /** The pause after a round of trials, so that trials take about a twentieth of the time. */
 const pauseMsAfter = (roundMs: number): number => Math.min(Math.max(20 * roundMs, 10_000), 1_800_000);
 
 export const isWorthRebuilding = ({ reclaimableBytes, bytes, unloaded }: SearchIndex): boolean =>
   unloaded === undefined && reclaimableBytes > RECLAIMED_SHARE_MIN * bytes;
+
+const garbageOf = ({ bytes, liveBytes }: SearchIndex): number => bytes - liveBytes;
+
+/** Whether an unloaded index may now fit in `room`. With fewer keys, it is assumed to need less in proportion. */
+const mayFit = ({ bytes, keys, countedKeys = keys }: Shortage, room: number): boolean =>
+  (countedKeys < keys ? (bytes * countedKeys) / keys : bytes) < room;
 
 export class IndexMemory {
   /** The pool limits each index alone. Their sum exceeds the limit until the next call of `victims`. */
@@ -36,7 +49,7 @@ export class IndexMemory {
   readonly #byName: ReadonlyMap<string, SearchIndex>;
   readonly #serials = new Map<string, number>();
   #sorted: readonly SearchIndex[] | undefined;
-  #rounds = 0;
+  #rotation = 0;
   #roundBeganAt: number | undefined;
   #nextRoundAt: number | undefined;
 
@@ -63,8 +76,12 @@ export class IndexMemory {
 
   /** Must be called before a loaded index is unloaded, while it still has its contents. */
   noteUnloading(index: SearchIndex): void {
-    const raised = index.neededBytes === 0 ? 0 : index.neededBytes + this.#bytesMax / RELOADS_MAX;
-    index.neededBytes = index.broken === undefined ? Math.max(index.bytes, raised) : Infinity;
+    const { shortage: last, contents, broken } = index;
+    const raised = last === undefined ? 0 : last.bytes + this.#bytesMax / RELOADS_MAX;
+    index.shortage = {
+      bytes: broken === undefined ? Math.max(index.bytes, raised) : Math.max(this.#bytesMax, raised),
+      keys: contents.keys.size,
+    };
   }
 
   /** Yields the indexes that must give up their memory. The caller empties each before it takes the next. */
@@ -75,10 +92,9 @@ export class IndexMemory {
       ({ unloaded, broken }) => unloaded === undefined && broken === undefined,
     );
     let excess = loaded.reduce((sum, { bytes }) => sum + bytes, -this.#bytesMax);
-    for (const index of loaded.toReversed()) {
-      if (excess <= 0) break;
-      if (!this.#isWasteful(index)) continue;
-      excess -= index.bytes;
+    for (const index of excess > 0 ? this.#wastefulAmong(loaded) : []) {
+      if (excess <= -GARBAGE_SHARE_MIN.ofLimit * this.#bytesMax) break;
+      excess -= garbageOf(index);
       yield index;
     }
     let room = this.#bytesMax;
@@ -90,18 +106,19 @@ export class IndexMemory {
   /** The unloaded indexes for which the older ones now leave room. That is unknown behind an index in a build. */
   dueReloads(): readonly SearchIndex[] {
     const due: SearchIndex[] = [];
+    const wasteful = new Set(this.#wastefulAmong(this.#byAge));
     let room = this.#bytesMax;
     for (const index of this.#byAge) {
       if (index.unloaded !== undefined) {
-        if (index.neededBytes < room) due.push(index);
+        if (index.shortage !== undefined && mayFit(index.shortage, room)) due.push(index);
       } else if (!index.contents.isFilled) break;
-      else room -= this.#isWasteful(index) ? index.liveBytes : index.bytes;
+      else room -= wasteful.has(index) ? index.liveBytes : index.bytes;
     }
     return due;
   }
 
   /**
-   * All unloaded indexes, if a round of trials is due. Each round puts another one first, or an index that never fits
+   * The indexes to try, if a round of trials is due. Each round puts another one first, or an index that never fits
    * could always take the memory of one that does.
    */
   dueTrials(nowMs: number): readonly SearchIndex[] {
@@ -113,9 +130,9 @@ export class IndexMemory {
     this.#nextRoundAt = undefined;
     const unloaded = this.#byAge.filter((index) => index.unloaded !== undefined);
     this.#roundBeganAt = nowMs;
-    this.#rounds += 1;
-    const first = this.#rounds % Math.max(1, unloaded.length);
-    return [...unloaded.slice(first), ...unloaded.slice(0, first)];
+    this.#rotation += unloaded.length > TRIALS_MAX ? TRIALS_MAX : 1;
+    const first = this.#rotation % Math.max(1, unloaded.length);
+    return [...unloaded.slice(first), ...unloaded.slice(0, first)].slice(0, TRIALS_MAX);
   }
 
   /** Must be called when no index is unloaded, so that the time until then does not count as a round. */
@@ -128,7 +145,13 @@ export class IndexMemory {
     return (this.#sorted ??= oldestFirst(this.#byName, this.#serials));
   }
 
-  #isWasteful(index: SearchIndex): boolean {
-    return isWorthRebuilding(index) && index.bytes - index.liveBytes >= WASTED_SHARE_MIN * this.#bytesMax;
+  /** The indexes that may be rebuilt to make room for others, those with the most garbage first. */
+  #wastefulAmong(indexes: readonly SearchIndex[]): readonly SearchIndex[] {
+    const wasteful = indexes.filter(
+      (index) => isWorthRebuilding(index) && garbageOf(index) >= GARBAGE_SHARE_MIN.ofIndex * index.bytes,
+    );
+    const garbage = wasteful.reduce((sum, index) => sum + garbageOf(index), 0);
+    if (garbage < GARBAGE_SHARE_MIN.ofLimit * this.#bytesMax) return [];
+    return wasteful.sort((one, other) => garbageOf(other) - garbageOf(one));
   }
 }

@@ -12,19 +12,17 @@
  * other error would recur on the same data, and so would stop every replica.
  */
 import { fault } from '../../../common/fault.ts';
-import { type Key, nameOf, SLOTS } from '../../../common/ids.ts';
+import type { Key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
-import { slotOf } from '../../../common/slot.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 import type { Entry } from '../../keyspace/entry.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
 import type { ReadView } from '../../keyspace/write-set.ts';
 import { commandIn } from '../catalog.ts';
 import { parseDefinition } from '../definition/parser.ts';
-import type { Contents } from './contents.ts';
-import { isOfKeyType } from './documents.ts';
 import { IndexMemory, isWorthRebuilding } from './index-memory.ts';
+import { Pass } from './pass.ts';
 import { covers, PrefixTree } from './prefix-tree.ts';
 import { SearchIndex } from './search-index.ts';
 
@@ -63,17 +61,11 @@ const PACED_MS_MAX = 50;
 /** How often `reload` looks at all indexes, unless a build has ended or an index has given up its memory. */
 const REVIEW_MS = 1_000;
 
-interface Pass {
-  readonly entries: Iterator<readonly [Key, Entry]>;
-  /**
-   * The contents that this pass fills, by index. An index that is reset meanwhile gets new contents, and waits for the
-   * next pass.
-   */
-  readonly filling: Map<SearchIndex, Contents>;
-  last: Key | undefined;
-  /** The indexes that cover the last key. */
-  covering: readonly SearchIndex[];
-}
+/**
+ * Choosing what to unload takes a look at all indexes. So within one commit or one key of a build, it waits until the
+ * memory limit is exceeded by this fraction.
+ */
+const OVERDRAFT_SHARE = 1 / 8;
 
 function checkLoaded({ unloaded }: SearchIndex): void {
   if (unloaded !== undefined) throw unloaded;
@@ -96,7 +88,11 @@ export class Indexes {
   }
 
   get hasWork(): boolean {
-    return this.#busy.size > 0 || this.#unbuilt.size > 0;
+    return this.#busy.size > 0 || this.#isScanDue;
+  }
+
+  get #isScanDue(): boolean {
+    return this.#unbuilt.size > 0 || this.#pass !== undefined;
   }
 
   /** Creates or replaces an index from its stored definition. Drops the index if `record` is undefined. */
@@ -126,7 +122,7 @@ export class Indexes {
       if (!covers(index.definition, name)) continue;
       if (index.unloaded === undefined || this.#memory.trials.has(index)) index.mark(name, isCollection);
       if (index.hasWork || index.broken !== undefined) this.#busy.add(index);
-      this.#makeRoom();
+      this.#makeRoom(OVERDRAFT_SHARE);
     }
   }
 
@@ -149,7 +145,7 @@ export class Indexes {
       if (index.hasWork) this.#busy.add(index);
     }
     const isBuildLate = sliceTimer();
-    while (this.#unbuilt.size > 0 && !isBuildLate()) this.#build();
+    while (this.#isScanDue && !isBuildLate()) this.#build();
   }
 
   /**
@@ -171,18 +167,18 @@ export class Indexes {
   /** The progress of the index's build, from 0 to 1. Undefined if the index is not being built. */
   progressOf(index: SearchIndex): number | undefined {
     if (!this.#unbuilt.has(index) || index.unloaded !== undefined) return undefined;
-    const last = this.#pass?.filling.has(index) === true ? this.#pass.last : undefined;
-    return last === undefined ? 0 : slotOf(last) / SLOTS;
+    return this.#pass?.filling.has(index) === true ? this.#pass.progress : 0;
   }
 
   /** Schedules a rebuild of unloaded indexes that might now fit in memory. Must be called periodically. */
   reload(nowMs: number): void {
-    // The rows that queries add for uncommitted documents are not followed by `#check`.
+    // Marks, and the rows that queries add for uncommitted documents, are not followed by `#check`.
     this.#makeRoom();
     if (this.#unloaded.size === 0) return this.#memory.endTrials();
     if (nowMs < this.#reviewAt) return;
     for (const index of this.#memory.dueReloads()) this.#reset(index, undefined);
-    for (const index of this.#memory.dueTrials(nowMs)) {
+    const isCounting = this.#pass !== undefined && this.#pass.keyCounts.size > 0;
+    for (const index of isCounting ? [] : this.#memory.dueTrials(nowMs)) {
       this.#memory.trials.add(index);
       this.#unbuilt.add(index);
       // Pace the trial like an index that a search waits for, or steady writes could keep it from ever ending.
@@ -205,7 +201,7 @@ export class Indexes {
       if (owed >= 0 && this.#source.clock() > pacedUntil) owed = -1;
     }
     this.#check(index);
-    if (index.neededBytes > 0 && index.isCurrent) this.#noteReloaded(index);
+    if (index.shortage !== undefined && index.isCurrent) this.#noteReloaded(index);
     index.compactIfDue(this.#source.garbageMin, this.#memory.freeBytes);
   }
 
@@ -213,7 +209,7 @@ export class Indexes {
     this.#memory.trials.delete(index);
     this.#unloaded.delete(index);
     index.unloaded = undefined;
-    index.neededBytes = 0;
+    index.shortage = undefined;
     index.isAwaited = false;
     this.#reviewAt = -Infinity;
     this.#source.onLoadChange?.(index.definition.name, true);
@@ -222,54 +218,37 @@ export class Indexes {
   /** Indexes the next key of the table scan. */
   #build(): void {
     noteProgress();
-    const pass = (this.#pass ??= this.#beginPass());
-    if (this.#goesOnStemming(pass)) return;
+    const pass = (this.#pass ??= new Pass(this.#source.scan(), this.#unbuilt));
+    const { stemming } = pass;
+    if (stemming !== undefined) {
+      stemming.contents.refreshNext(this.#source.committed);
+      return this.#check(stemming);
+    }
     // Discard the pass if the scan throws, because its iterator would then appear to be finished.
     this.#pass = undefined;
-    const next = pass.filling.size === 0 ? undefined : pass.entries.next();
-    if (next === undefined || next.done === true) return this.#endPass(pass);
+    // A pass that only counts keys makes no build wait.
+    if (pass.filling.size === 0 && (pass.keyCounts.size === 0 || this.#unbuilt.size > 0)) return;
+    const name = pass.advance();
+    if (name === undefined) return this.#endPass(pass);
     this.#pass = pass;
-    const [key, entry] = next.value;
-    pass.last = nameOf(key);
-    const indexes = (pass.covering = this.covering(pass.last));
-    for (const index of indexes) {
-      const contents = pass.filling.get(index);
-      if (contents?.listsKeys === true || isOfKeyType(entry, index.definition))
-        contents?.fill(pass.last, this.#source.committed);
-      this.#makeRoom();
+    pass.covering = this.covering(name);
+    for (const index of pass.covering) {
+      pass.offerTo(index, this.#source.committed);
+      this.#makeRoom(OVERDRAFT_SHARE);
     }
-    for (const index of indexes) this.#check(index);
+    for (const index of pass.covering) this.#check(index);
   }
 
-  /**
-   * Stemming a long text takes several calls. If an index is still stemming the most recently scanned document,
-   * advances that work and returns true.
-   */
-  #goesOnStemming({ covering, filling }: Pass): boolean {
-    const index = covering.find((one) => filling.get(one)?.isStemming === true);
-    if (index === undefined) return false;
-    index.contents.refreshNext(this.#source.committed);
-    this.#check(index);
-    return true;
-  }
-
-  #beginPass(): Pass {
-    return {
-      entries: this.#source.scan()[Symbol.iterator](),
-      filling: new Map([...this.#unbuilt].map((index) => [index, index.contents])),
-      last: undefined,
-      covering: [],
-    };
-  }
-
-  #endPass({ filling }: Pass): void {
+  #endPass({ filling, keyCounts }: Pass): void {
     this.#reviewAt = -Infinity;
-    for (const [index, contents] of filling) {
-      contents.isFilled = true;
+    for (const index of filling) {
+      index.contents.isFilled = true;
       index.builtBytes = index.bytes;
       this.#unbuilt.delete(index);
       this.#busy.add(index);
     }
+    for (const [index, count] of keyCounts)
+      if (index.shortage !== undefined && !filling.has(index)) index.shortage.countedKeys = count;
   }
 
   /** Resets a broken index, and enforces the memory limit. Must be called after each change to an index. */
@@ -283,13 +262,14 @@ export class Indexes {
     this.#makeRoom();
   }
 
-  #makeRoom(): void {
-    if (this.#memory.freeBytes < 0) for (const victim of this.#memory.victims()) this.#shrink(victim);
+  #makeRoom(overdraftShare = 0): void {
+    if (this.#memory.pool.bytes <= (1 + overdraftShare) * this.#source.bytesMax) return;
+    for (const victim of this.#memory.victims()) this.#shrink(victim);
   }
 
   #shrink(index: SearchIndex): void {
     if (isWorthRebuilding(index)) return this.#reset(index, undefined);
-    if (index.neededBytes === 0) this.#source.onLoadChange?.(index.definition.name, false);
+    if (index.shortage === undefined) this.#source.onLoadChange?.(index.definition.name, false);
     this.#unload(index, OVER_LIMIT);
   }
 

@@ -30,6 +30,15 @@ interface Compaction {
   readonly ids: Iterator<number | undefined, void>;
 }
 
+/** What is known about the size of an index that did not fit. */
+export interface Shortage {
+  /** The index needs at least so many bytes for so many keys. */
+  readonly bytes: number;
+  readonly keys: number;
+  /** The number of its keys, if a trial has counted them since. */
+  countedKeys?: number;
+}
+
 export class SearchIndex {
   readonly definition: Definition;
   /** The definition in its stored form. */
@@ -51,8 +60,8 @@ export class SearchIndex {
    */
   isAwaited = false;
   newMarks = 0;
-  /** The room that a reload waits for. 0 if the index has been complete since it was last unloaded. */
-  neededBytes = 0;
+  /** Set from when the index is unloaded until it is complete again. */
+  shortage: Shortage | undefined;
   /** The size of the contents when they were built or compacted, and so had no garbage. */
   builtBytes = 0;
   uses = 0;

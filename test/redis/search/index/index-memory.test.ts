@@ -65,6 +65,15 @@ class CrowdedSlave {
     this.sizes.delete(name);
   }
 
+  expectOldestThatFit(): void {
+    let room = ROOM;
+    for (const [name, size] of this.sizes) {
+      const [reply] = this.slave.say(`FT.SEARCH ${name} * LIMIT 0 0`);
+      expect(reply.replace(/^-LIMIT.*/, '-LIMIT'), name).to.equal(size <= room ? `*1 :${size}` : '-LIMIT');
+      if (size <= room) room -= size;
+    }
+  }
+
   /** Discards all that is in memory, as a restart does. */
   restart(): void {
     this.slave.state.replicas[0].table.search = undefined;
@@ -171,6 +180,30 @@ describe('indexes with too little memory', () => {
     expect(crowd.changes).to.deep.equal(['-new', '-old', '+new']);
   });
 
+  it('give an older one its memory back when the document that was too much is deleted', () => {
+    const crowd = new CrowdedSlave({ old: 7, new: 7 });
+    for (const [size, loaded] of [
+      [8, 'new'],
+      [7, 'old'],
+    ]) {
+      crowd.resize('old', size);
+      passRounds(crowd.slave, 2);
+      expect(crowd.loaded).to.deep.equal([loaded]);
+    }
+  });
+
+  it('unload none for the garbage of many small ones', () => {
+    const { slave, changes } = new CrowdedSlave();
+    const names = Array.from({ length: 60 }, (_, n) => `i${n}`);
+    slave.state.host.limits.search.garbageBytes = Infinity;
+    slave.write(...names.map((name) => create(name)));
+    for (let round = 0; round < 40; round += 1) {
+      slave.write(...names.map((name) => `HSET ${name}:1 t ${VALUE.slice(0, 500)}${round}`));
+      finishWork(slave);
+    }
+    expect(changes).to.deep.equal([]);
+  });
+
   for (let seed = 1; seed <= 20; seed += 1)
     it(`come to rest with all that fit, and with the oldest after a restart (seed ${seed})`, () => {
       const random = prng(seed);
@@ -193,16 +226,13 @@ describe('indexes with too little memory', () => {
       expect(changes.splice(0)).not.to.include('-first');
       passRounds(slave, sizes.size);
       expect(changes).to.deep.equal([]);
+      // An unloaded index's size is only estimated, so until a restart it is sure to get free memory only.
       for (const [name, size] of sizes)
         if (crowd.loaded.includes(name))
           expect(slave.say(`FT.SEARCH ${name} * LIMIT 0 0`)).to.deep.equal([`*1 :${size}`]);
         else expect(size).to.be.above(ROOM - usedRoom());
       crowd.restart();
       passRounds(slave, sizes.size);
-      let room = ROOM;
-      for (const [name, size] of sizes) {
-        expect(crowd.loaded.includes(name), name).to.equal(size <= room);
-        if (size <= room) room -= size;
-      }
+      crowd.expectOldestThatFit();
     });
 });

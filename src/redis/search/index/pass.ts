@@ -1,0 +1,51 @@
+/** One scan of a table, which fills the contents of all indexes that were unbuilt when it began. */
+import { type Key, nameOf, SLOTS } from '../../../common/ids.ts';
+import { slotOf } from '../../../common/slot.ts';
+import type { Entry } from '../../keyspace/entry.ts';
+import type { ReadView } from '../../keyspace/write-set.ts';
+import { isOfKeyType } from './documents.ts';
+import type { SearchIndex } from './search-index.ts';
+
+export class Pass {
+  /** The indexes that this pass fills. One that is reset must be removed, and waits for the next pass. */
+  readonly filling: Set<SearchIndex>;
+  /** The number of keys found for each index that was on trial. Counting goes on when the trial has failed. */
+  readonly keyCounts = new Map<SearchIndex, number>();
+  /** The indexes that cover the current key. */
+  covering: readonly SearchIndex[] = [];
+  readonly #entries: Iterator<readonly [Key, Entry]>;
+  #current: { readonly name: Key; readonly entry: Entry } | undefined;
+
+  constructor(entries: Iterable<readonly [Key, Entry]>, indexes: Iterable<SearchIndex>) {
+    this.#entries = entries[Symbol.iterator]();
+    this.filling = new Set(indexes);
+    for (const index of this.filling) if (index.unloaded !== undefined) this.keyCounts.set(index, 0);
+  }
+
+  /** From 0 to 1. */
+  get progress(): number {
+    return this.#current === undefined ? 0 : slotOf(this.#current.name) / SLOTS;
+  }
+
+  /** An index that is still stemming the current document, since a long text takes several steps. */
+  get stemming(): SearchIndex | undefined {
+    return this.covering.find((index) => this.filling.has(index) && index.contents.isStemming);
+  }
+
+  /** Moves to the next key, and returns its name. Returns undefined at the end of the table. */
+  advance(): Key | undefined {
+    const next = this.#entries.next();
+    this.#current = next.done === true ? undefined : { name: nameOf(next.value[0]), entry: next.value[1] };
+    return this.#current?.name;
+  }
+
+  /** Offers the current key to an index that covers it. */
+  offerTo(index: SearchIndex, committed: ReadView): void {
+    if (this.#current === undefined) return;
+    const { name, entry } = this.#current;
+    if (!index.contents.listsKeys && !isOfKeyType(entry, index.definition)) return;
+    const count = this.keyCounts.get(index);
+    if (count !== undefined) this.keyCounts.set(index, count + 1);
+    if (this.filling.has(index)) index.contents.fill(name, committed);
+  }
+}
