@@ -17,6 +17,7 @@
  *     format-13   commit 86b18915: `format-12` with the order of a paged hash, a set's encoding, XNACK and a rule about databases
  *     format-14   commit c1462dc3: `format-13` with JSON documents: short, in one long piece, and on pages
  *     format-15   commit a75222e0: `format-14` with search indexes, their documents, aliases and settings
+ *     format-16   commit 45dd8b11: `format-15` with two more indexes, which have serial numbers
  *
  * Commit dcd115b2 has format 8, too:
  *
@@ -307,7 +308,6 @@ async function checkIndexes(redis: Redis): Promise<void> {
   await redis.select(0);
   const keysOf = async (...words: readonly (string | Buffer)[]): Promise<unknown> =>
     JSON.stringify(await redis.call('FT.SEARCH', ...words, 'NOCONTENT')).match(/\w+:\d/g);
-  expect(await redis.call('FT._LIST')).to.have.members(['stored', 'logged', 'changed']);
   const vector = Buffer.from(Float32Array.of(0, 1).buffer);
   for (const name of ['stored', 'logged']) {
     const query = 'invoice @owner:{ada} @price:[1 1] @place:[13 52 1 km]';
@@ -319,6 +319,16 @@ async function checkIndexes(redis: Redis): Promise<void> {
   }
   expect(await keysOf('changed', '@price:[2 2]')).to.deep.equal(['stored:2']);
 }
+
+/** Indexes without serial numbers are the oldest, in the order of their names. */
+const checkIndexOrder =
+  (...numberedNames: readonly string[]) =>
+  async (redis: Redis): Promise<void> => {
+    const names = ['changed', 'logged', 'stored', ...numberedNames];
+    expect(await redis.call('FT._LIST')).to.have.members(names);
+    const commands = (await redis.call('FT._CATALOG')) as string[][];
+    expect(commands.filter(([word]) => word === 'FT.CREATE').map(([, name]) => name)).to.deep.equal(names);
+  };
 
 /** The collections `changed:…` are in the tables, and the removal of their first elements is only in the log. */
 async function checkChanged(redis: Redis): Promise<void> {
@@ -344,7 +354,22 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-12.tar.gz': [checkPatched, checkDiscarded],
   'format-13.tar.gz': [checkPatched, checkDiscarded, checkLevel9],
   'format-14.tar.gz': [checkPatched, checkDiscarded, checkLevel9, checkDocuments],
-  'format-15.tar.gz': [checkPatched, checkDiscarded, checkLevel9, checkDocuments, checkIndexes],
+  'format-15.tar.gz': [
+    checkPatched,
+    checkDiscarded,
+    checkLevel9,
+    checkDocuments,
+    checkIndexes,
+    checkIndexOrder(),
+  ],
+  'format-16.tar.gz': [
+    checkPatched,
+    checkDiscarded,
+    checkLevel9,
+    checkDocuments,
+    checkIndexes,
+    checkIndexOrder('numbered-stored', 'numbered-logged'),
+  ],
   'format-11-0.2.0.tar.gz': [
     checkPatched,
     checkLevel5,
