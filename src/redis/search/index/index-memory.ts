@@ -3,10 +3,9 @@
  * it fits beside the older loaded ones. Its age is in the catalog, so every replica and every start has the same order.
  *
  * An unloaded index returns in one of two ways:
- *   - It is *reloaded* when the older ones leave more room than it is known to need, or when it has fewer keys than
- *     those that did not fit. It may displace newer ones.
- *   - Now and then it is built *on trial*, which also counts its keys. It then uses only free memory, and counts as
- *     unloaded until it is complete.
+ *   - It is *reloaded* when the older ones leave more room than its failed builds took. It may displace newer ones.
+ *   - Only a build can show that it has shrunk, so it is built *on trial* now and then. It then uses only free memory,
+ *     and counts as unloaded until it is complete. So an index that never fits does not keep interrupting the others.
  */
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { oldestFirst } from '../catalog.ts';
@@ -22,8 +21,11 @@ const RECLAIMED_SHARE_MIN = 0.25;
  */
 const GARBAGE_SHARE_MIN = { ofIndex: 0.1, ofLimit: 0.02 };
 
-/** Each failed reload raises an index's known need by at least the limit divided by this, so reloads come to an end. */
-const RELOADS_MAX = 16;
+/** After so many failed builds an index is only tried. Otherwise thousands could take turns at a small remainder. */
+const FAILURES_MAX = 8;
+
+/** Dropping an index that has this fraction of the memory ends the pause between trials. */
+const LARGE_SHARE = 0.05;
 
 /** The most indexes in one round of trials. All that cover a key read it in one step. */
 const TRIALS_MAX = 100;
@@ -36,9 +38,8 @@ export const isWorthRebuilding = ({ reclaimableBytes, bytes, unloaded }: SearchI
 
 const garbageOf = ({ bytes, liveBytes }: SearchIndex): number => bytes - liveBytes;
 
-/** Whether an unloaded index may now fit in `room`. With fewer keys, it is assumed to need less in proportion. */
-const mayFit = ({ bytes, keys, countedKeys = keys }: Shortage, room: number): boolean =>
-  (countedKeys < keys ? (bytes * countedKeys) / keys : bytes) < room;
+const mayFit = (shortage: Shortage | undefined, room: number): boolean =>
+  shortage !== undefined && shortage.bytes < room && shortage.failures < FAILURES_MAX;
 
 export class IndexMemory {
   /** The pool limits each index alone. Their sum exceeds the limit until the next call of `victims`. */
@@ -49,6 +50,7 @@ export class IndexMemory {
   readonly #byName: ReadonlyMap<string, SearchIndex>;
   readonly #serials = new Map<string, number>();
   #sorted: readonly SearchIndex[] | undefined;
+  #hasDropFreedMemory = false;
   #rotation = 0;
   #roundBeganAt: number | undefined;
   #nextRoundAt: number | undefined;
@@ -76,12 +78,17 @@ export class IndexMemory {
 
   /** Must be called before a loaded index is unloaded, while it still has its contents. */
   noteUnloading(index: SearchIndex): void {
-    const { shortage: last, contents, broken } = index;
-    const raised = last === undefined ? 0 : last.bytes + this.#bytesMax / RELOADS_MAX;
+    const { bytes = 0, failures = 0 } = index.shortage ?? {};
     index.shortage = {
-      bytes: broken === undefined ? Math.max(index.bytes, raised) : Math.max(this.#bytesMax, raised),
-      keys: contents.keys.size,
+      bytes: index.broken === undefined ? Math.max(index.bytes, bytes) : Infinity,
+      failures: failures + 1,
     };
+  }
+
+  /** Must be called before an index is dropped, while it still has its contents. */
+  noteDrop({ bytes }: SearchIndex): void {
+    this.#hasDropFreedMemory ||= bytes > 0;
+    if (bytes >= LARGE_SHARE * this.#bytesMax) this.#nextRoundAt = -Infinity;
   }
 
   /** Yields the indexes that must give up their memory. The caller empties each before it takes the next. */
@@ -105,12 +112,13 @@ export class IndexMemory {
 
   /** The unloaded indexes for which the older ones now leave room. That is unknown behind an index in a build. */
   dueReloads(): readonly SearchIndex[] {
+    if (this.#hasDropFreedMemory) this.#forgetFailures();
     const due: SearchIndex[] = [];
     const wasteful = new Set(this.#wastefulAmong(this.#byAge));
     let room = this.#bytesMax;
     for (const index of this.#byAge) {
       if (index.unloaded !== undefined) {
-        if (index.shortage !== undefined && mayFit(index.shortage, room)) due.push(index);
+        if (mayFit(index.shortage, room)) due.push(index);
       } else if (!index.contents.isFilled) break;
       else room -= wasteful.has(index) ? index.liveBytes : index.bytes;
     }
@@ -139,6 +147,11 @@ export class IndexMemory {
   endTrials(): void {
     this.#roundBeganAt = undefined;
     this.#nextRoundAt = undefined;
+  }
+
+  #forgetFailures(): void {
+    this.#hasDropFreedMemory = false;
+    for (const { shortage } of this.#byAge) if (shortage !== undefined) shortage.failures = 0;
   }
 
   get #byAge(): readonly SearchIndex[] {

@@ -88,11 +88,7 @@ export class Indexes {
   }
 
   get hasWork(): boolean {
-    return this.#busy.size > 0 || this.#isScanDue;
-  }
-
-  get #isScanDue(): boolean {
-    return this.#unbuilt.size > 0 || this.#pass !== undefined;
+    return this.#busy.size > 0 || this.#unbuilt.size > 0;
   }
 
   /** Creates or replaces an index from its stored definition. Drops the index if `record` is undefined. */
@@ -145,7 +141,7 @@ export class Indexes {
       if (index.hasWork) this.#busy.add(index);
     }
     const isBuildLate = sliceTimer();
-    while (this.#isScanDue && !isBuildLate()) this.#build();
+    while (this.#unbuilt.size > 0 && !isBuildLate()) this.#build();
   }
 
   /**
@@ -156,8 +152,16 @@ export class Indexes {
   catchUp(index: SearchIndex, isLate: () => boolean): boolean {
     this.#check(index);
     checkLoaded(index);
-    while (this.#unbuilt.has(index) && !isLate()) this.#build();
-    this.#workOn(index, () => index.isCurrent || !index.hasWork, isLate, this.#source.clock() + PACED_MS_MAX);
+    // The backlog may overflow the memory, and so cause another build.
+    do {
+      while (this.#unbuilt.has(index) && !isLate()) this.#build();
+      this.#workOn(
+        index,
+        () => index.isCurrent || !index.hasWork,
+        isLate,
+        this.#source.clock() + PACED_MS_MAX,
+      );
+    } while (this.#unbuilt.has(index) && !isLate());
     if (index.hasWork) this.#busy.add(index);
     checkLoaded(index);
     index.isAwaited = !index.isCurrent;
@@ -177,8 +181,7 @@ export class Indexes {
     if (this.#unloaded.size === 0) return this.#memory.endTrials();
     if (nowMs < this.#reviewAt) return;
     for (const index of this.#memory.dueReloads()) this.#reset(index, undefined);
-    const isCounting = this.#pass !== undefined && this.#pass.keyCounts.size > 0;
-    for (const index of isCounting ? [] : this.#memory.dueTrials(nowMs)) {
+    for (const index of this.#memory.dueTrials(nowMs)) {
       this.#memory.trials.add(index);
       this.#unbuilt.add(index);
       // Pace the trial like an index that a search waits for, or steady writes could keep it from ever ending.
@@ -201,11 +204,13 @@ export class Indexes {
       if (owed >= 0 && this.#source.clock() > pacedUntil) owed = -1;
     }
     this.#check(index);
-    if (index.shortage !== undefined && index.isCurrent) this.#noteReloaded(index);
+    if (index.isCurrent) this.#noteCurrent(index);
     index.compactIfDue(this.#source.garbageMin, this.#memory.freeBytes);
   }
 
-  #noteReloaded(index: SearchIndex): void {
+  #noteCurrent(index: SearchIndex): void {
+    index.hasBeenCurrent = true;
+    if (index.shortage === undefined) return;
     this.#memory.trials.delete(index);
     this.#unloaded.delete(index);
     index.unloaded = undefined;
@@ -226,9 +231,7 @@ export class Indexes {
     }
     // Discard the pass if the scan throws, because its iterator would then appear to be finished.
     this.#pass = undefined;
-    // A pass that only counts keys makes no build wait.
-    if (pass.filling.size === 0 && (pass.keyCounts.size === 0 || this.#unbuilt.size > 0)) return;
-    const name = pass.advance();
+    const name = pass.filling.size === 0 ? undefined : pass.advance();
     if (name === undefined) return this.#endPass(pass);
     this.#pass = pass;
     pass.covering = this.covering(name);
@@ -239,7 +242,7 @@ export class Indexes {
     for (const index of pass.covering) this.#check(index);
   }
 
-  #endPass({ filling, keyCounts }: Pass): void {
+  #endPass({ filling }: Pass): void {
     this.#reviewAt = -Infinity;
     for (const index of filling) {
       index.contents.isFilled = true;
@@ -247,8 +250,6 @@ export class Indexes {
       this.#unbuilt.delete(index);
       this.#busy.add(index);
     }
-    for (const [index, count] of keyCounts)
-      if (index.shortage !== undefined && !filling.has(index)) index.shortage.countedKeys = count;
   }
 
   /** Resets a broken index, and enforces the memory limit. Must be called after each change to an index. */
@@ -267,8 +268,9 @@ export class Indexes {
     for (const victim of this.#memory.victims()) this.#shrink(victim);
   }
 
+  /** Only a build shows that an index does not fit: one that was in use may be large only by its garbage or backlog. */
   #shrink(index: SearchIndex): void {
-    if (isWorthRebuilding(index)) return this.#reset(index, undefined);
+    if (index.hasBeenCurrent || isWorthRebuilding(index)) return this.#reset(index, undefined);
     if (index.shortage === undefined) this.#source.onLoadChange?.(index.definition.name, false);
     this.#unload(index, OVER_LIMIT);
   }
@@ -286,6 +288,7 @@ export class Indexes {
   }
 
   #drop(index: SearchIndex): void {
+    this.#memory.noteDrop(index);
     this.#forget(index);
     index.close();
     this.#tree.delete(index);

@@ -9,8 +9,6 @@ import type { SearchIndex } from './search-index.ts';
 export class Pass {
   /** The indexes that this pass fills. One that is reset must be removed, and waits for the next pass. */
   readonly filling: Set<SearchIndex>;
-  /** The number of keys found for each index that was on trial. Counting goes on when the trial has failed. */
-  readonly keyCounts = new Map<SearchIndex, number>();
   /** The indexes that cover the current key. */
   covering: readonly SearchIndex[] = [];
   readonly #entries: Iterator<readonly [Key, Entry]>;
@@ -19,7 +17,6 @@ export class Pass {
   constructor(entries: Iterable<readonly [Key, Entry]>, indexes: Iterable<SearchIndex>) {
     this.#entries = entries[Symbol.iterator]();
     this.filling = new Set(indexes);
-    for (const index of this.filling) if (index.unloaded !== undefined) this.keyCounts.set(index, 0);
   }
 
   /** From 0 to 1. */
@@ -41,11 +38,9 @@ export class Pass {
 
   /** Offers the current key to an index that covers it. */
   offerTo(index: SearchIndex, committed: ReadView): void {
-    if (this.#current === undefined) return;
+    if (this.#current === undefined || !this.filling.has(index)) return;
     const { name, entry } = this.#current;
-    if (!index.contents.listsKeys && !isOfKeyType(entry, index.definition)) return;
-    const count = this.keyCounts.get(index);
-    if (count !== undefined) this.keyCounts.set(index, count + 1);
-    if (this.filling.has(index)) index.contents.fill(name, committed);
+    if (index.contents.listsKeys || isOfKeyType(entry, index.definition))
+      index.contents.fill(name, committed);
   }
 }

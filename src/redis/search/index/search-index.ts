@@ -30,13 +30,12 @@ interface Compaction {
   readonly ids: Iterator<number | undefined, void>;
 }
 
-/** What is known about the size of an index that did not fit. */
+/** What is known about an index that did not fit. */
 export interface Shortage {
-  /** The index needs at least so many bytes for so many keys. */
+  /** The largest size that a failed build has reached. */
   readonly bytes: number;
-  readonly keys: number;
-  /** The number of its keys, if a trial has counted them since. */
-  countedKeys?: number;
+  /** The number of builds that have failed since an index was last dropped, without trials. */
+  failures: number;
 }
 
 export class SearchIndex {
@@ -60,6 +59,8 @@ export class SearchIndex {
    */
   isAwaited = false;
   newMarks = 0;
+  /** Whether `isCurrent` has been true since the last reset. */
+  hasBeenCurrent = false;
   /** Set from when the index is unloaded until it is complete again. */
   shortage: Shortage | undefined;
   /** The size of the contents when they were built or compacted, and so had no garbage. */
@@ -142,6 +143,7 @@ export class SearchIndex {
   reset(): void {
     this.close();
     this.isNew = false;
+    this.hasBeenCurrent = false;
     this.failures = undefined;
     this.fieldFailures.clear();
     this.contents = this.#counting(new Contents(this.definition, this.#pool));

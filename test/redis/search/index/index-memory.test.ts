@@ -172,7 +172,7 @@ describe('indexes with too little memory', () => {
   });
 
   it('reload at once what an older one displaced before it proved too large', () => {
-    const crowd = new CrowdedSlave({ old: 1, new: 6 });
+    const crowd = new CrowdedSlave({ old: 7, new: 6 });
     crowd.resize('old', 12);
     finishWork(crowd.slave);
     expect(crowd.loaded).to.deep.equal(['new']);
@@ -180,16 +180,30 @@ describe('indexes with too little memory', () => {
     expect(crowd.changes).to.deep.equal(['-new', '-old', '+new']);
   });
 
-  it('give an older one its memory back when the document that was too much is deleted', () => {
-    const crowd = new CrowdedSlave({ old: 7, new: 7 });
-    for (const [size, loaded] of [
-      [8, 'new'],
-      [7, 'old'],
-    ]) {
-      crowd.resize('old', size);
-      passRounds(crowd.slave, 2);
-      expect(crowd.loaded).to.deep.equal([loaded]);
-    }
+  it('load a shrunken one as soon as the one that took its memory is dropped', () => {
+    const crowd = new CrowdedSlave({ old: 8, new: 7 });
+    crowd.resize('old', 7);
+    passRounds(crowd.slave, 2);
+    expect(crowd.loaded).to.deep.equal(['new']);
+    crowd.changes.length = 0;
+    crowd.slave.write('FT.DROPINDEX new');
+    finishWork(crowd.slave);
+    expect(crowd.changes).to.deep.equal(['+old']);
+  });
+
+  it('unload none for its own garbage, however little that is', () => {
+    const { slave, changes } = new CrowdedSlave({ old: 7, new: 7 });
+    for (let n = 0; n < 7; n += 1)
+      expect(slave.say(`HSET old:${n} t ${VALUE.toUpperCase()}`, 'FT.SEARCH old * LIMIT 0 0')[1]).to.equal(
+        '*1 :7',
+      );
+    expect(changes).to.deep.equal(['-new']);
+  });
+
+  it('rebuild one within a transaction that finds it overflowing', () => {
+    const { slave } = new CrowdedSlave({ old: 7 });
+    slave.write(`HSET old:0 t ${VALUE.toUpperCase()}`);
+    expect(slave.say('MULTI', 'FT.SEARCH old * LIMIT 0 0', 'EXEC')[2]).to.equal('*1 *1 :7');
   });
 
   it('unload none for the garbage of many small ones', () => {
@@ -226,13 +240,11 @@ describe('indexes with too little memory', () => {
       expect(changes.splice(0)).not.to.include('-first');
       passRounds(slave, sizes.size);
       expect(changes).to.deep.equal([]);
-      // An unloaded index's size is only estimated, so until a restart it is sure to get free memory only.
       for (const [name, size] of sizes)
         if (crowd.loaded.includes(name))
           expect(slave.say(`FT.SEARCH ${name} * LIMIT 0 0`)).to.deep.equal([`*1 :${size}`]);
         else expect(size).to.be.above(ROOM - usedRoom());
       crowd.restart();
-      passRounds(slave, sizes.size);
       crowd.expectOldestThatFit();
     });
 });
