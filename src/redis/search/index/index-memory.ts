@@ -10,36 +10,47 @@
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { oldestFirst } from '../catalog.ts';
 import type { MemoryPool } from '../memory.ts';
-import type { SearchIndex, Shortage } from './search-index.ts';
-
-/** An index whose garbage may exceed this fraction of its size is rebuilt instead of unloaded. */
-const RECLAIMED_SHARE_MIN = 0.25;
+import type { SearchIndex } from './search-index.ts';
 
 /**
- * Such indexes are also rebuilt to make room for others. Each must have an estimated `ofIndex` of garbage. Since a
- * rebuild scans the table, all together must free `ofLimit` of the memory.
+ * An index is rebuilt to make room for others if that may free the fraction `possible` of it, and the estimate of its
+ * garbage is the fraction `likely`. Since a rebuild scans the table, all such indexes must free `ofLimit` of the memory.
  */
-const GARBAGE_SHARE_MIN = { ofIndex: 0.1, ofLimit: 0.02 };
+const GARBAGE_SHARE_MIN = { possible: 0.25, likely: 0.1, ofLimit: 0.02 };
 
-/** After so many failed builds an index is only tried. Otherwise thousands could take turns at a small remainder. */
-const FAILURES_MAX = 8;
+/** After so many failed builds, reloads back off, since each may displace newer indexes. */
+const PROMPT_RELOADS = 4;
+const reloadDelayMsAfter = (failures: number): number =>
+  failures <= PROMPT_RELOADS ? 0 : 4 ** (failures - PROMPT_RELOADS) * 2_500;
 
-/** Dropping an index that has this fraction of the memory ends the pause between trials. */
+/** When an index gives up this fraction of the memory, the unloaded ones need not wait for their next attempts. */
 const LARGE_SHARE = 0.05;
 
-/** The most indexes in one round of trials. All that cover a key read it in one step. */
-const TRIALS_MAX = 100;
+/**
+ * The most indexes in one round of trials, since all that cover a key read it in one step. It is a prime, so that
+ * steps of this size reach every index.
+ */
+const TRIALS_MAX = 97;
 
 /** The pause after a round of trials, so that trials take about a twentieth of the time. */
 const pauseMsAfter = (roundMs: number): number => Math.min(Math.max(20 * roundMs, 10_000), 1_800_000);
 
-export const isWorthRebuilding = ({ reclaimableBytes, bytes, unloaded }: SearchIndex): boolean =>
-  unloaded === undefined && reclaimableBytes > RECLAIMED_SHARE_MIN * bytes;
-
 const garbageOf = ({ bytes, liveBytes }: SearchIndex): number => bytes - liveBytes;
 
-const mayFit = (shortage: Shortage | undefined, room: number): boolean =>
-  shortage !== undefined && shortage.bytes < room && shortage.failures < FAILURES_MAX;
+const isWasteful = (index: SearchIndex): boolean =>
+  index.hasBeenCurrent &&
+  index.reclaimableBytes > GARBAGE_SHARE_MIN.possible * index.bytes &&
+  garbageOf(index) >= GARBAGE_SHARE_MIN.likely * index.bytes;
+
+/** What a failed build shows of an index's size. Growth after the table scan may be the garbage of a burst of updates. */
+function provenBytesOf({ contents, builtBytes, bytes, broken }: SearchIndex): number {
+  if (contents.isFilled) return builtBytes;
+  return broken === undefined ? bytes : Infinity;
+}
+
+function forgetFailures(indexes: Iterable<SearchIndex>): void {
+  for (const { shortage } of indexes) if (shortage !== undefined) shortage.failures = 0;
+}
 
 export class IndexMemory {
   /** The pool limits each index alone. Their sum exceeds the limit until the next call of `victims`. */
@@ -50,7 +61,6 @@ export class IndexMemory {
   readonly #byName: ReadonlyMap<string, SearchIndex>;
   readonly #serials = new Map<string, number>();
   #sorted: readonly SearchIndex[] | undefined;
-  #hasDropFreedMemory = false;
   #rotation = 0;
   #roundBeganAt: number | undefined;
   #nextRoundAt: number | undefined;
@@ -79,16 +89,17 @@ export class IndexMemory {
   /** Must be called before a loaded index is unloaded, while it still has its contents. */
   noteUnloading(index: SearchIndex): void {
     const { bytes = 0, failures = 0 } = index.shortage ?? {};
-    index.shortage = {
-      bytes: index.broken === undefined ? Math.max(index.bytes, bytes) : Infinity,
-      failures: failures + 1,
-    };
+    index.shortage = { bytes: Math.max(provenBytesOf(index), bytes), failures: failures + 1 };
+    // An index that overflows after its scan will be back. The newer ones that it displaces must not back off with it.
+    if (index.contents.isFilled && this.#isLarge(index))
+      forgetFailures(this.#byAge.slice(this.#byAge.indexOf(index) + 1));
   }
 
   /** Must be called before an index is dropped, while it still has its contents. */
-  noteDrop({ bytes }: SearchIndex): void {
-    this.#hasDropFreedMemory ||= bytes > 0;
-    if (bytes >= LARGE_SHARE * this.#bytesMax) this.#nextRoundAt = -Infinity;
+  noteDrop(index: SearchIndex): void {
+    if (!this.#isLarge(index)) return;
+    this.#nextRoundAt = -Infinity;
+    forgetFailures(this.#byName.values());
   }
 
   /** Yields the indexes that must give up their memory. The caller empties each before it takes the next. */
@@ -111,14 +122,16 @@ export class IndexMemory {
   }
 
   /** The unloaded indexes for which the older ones now leave room. That is unknown behind an index in a build. */
-  dueReloads(): readonly SearchIndex[] {
-    if (this.#hasDropFreedMemory) this.#forgetFailures();
+  dueReloads(nowMs: number): readonly SearchIndex[] {
     const due: SearchIndex[] = [];
     const wasteful = new Set(this.#wastefulAmong(this.#byAge));
     let room = this.#bytesMax;
     for (const index of this.#byAge) {
-      if (index.unloaded !== undefined) {
-        if (mayFit(index.shortage, room)) due.push(index);
+      const { unloaded, shortage } = index;
+      if (unloaded !== undefined && shortage !== undefined) {
+        shortage.failedAt ??= nowMs;
+        const hasWaited = nowMs - shortage.failedAt >= reloadDelayMsAfter(shortage.failures);
+        if (hasWaited && shortage.bytes < room) due.push(index);
       } else if (!index.contents.isFilled) break;
       else room -= wasteful.has(index) ? index.liveBytes : index.bytes;
     }
@@ -138,7 +151,7 @@ export class IndexMemory {
     this.#nextRoundAt = undefined;
     const unloaded = this.#byAge.filter((index) => index.unloaded !== undefined);
     this.#roundBeganAt = nowMs;
-    this.#rotation += unloaded.length > TRIALS_MAX ? TRIALS_MAX : 1;
+    this.#rotation += unloaded.length % TRIALS_MAX === 0 ? 1 : TRIALS_MAX;
     const first = this.#rotation % Math.max(1, unloaded.length);
     return [...unloaded.slice(first), ...unloaded.slice(0, first)].slice(0, TRIALS_MAX);
   }
@@ -149,20 +162,17 @@ export class IndexMemory {
     this.#nextRoundAt = undefined;
   }
 
-  #forgetFailures(): void {
-    this.#hasDropFreedMemory = false;
-    for (const { shortage } of this.#byAge) if (shortage !== undefined) shortage.failures = 0;
-  }
-
   get #byAge(): readonly SearchIndex[] {
     return (this.#sorted ??= oldestFirst(this.#byName, this.#serials));
   }
 
+  #isLarge({ bytes }: SearchIndex): boolean {
+    return bytes >= LARGE_SHARE * this.#bytesMax;
+  }
+
   /** The indexes that may be rebuilt to make room for others, those with the most garbage first. */
   #wastefulAmong(indexes: readonly SearchIndex[]): readonly SearchIndex[] {
-    const wasteful = indexes.filter(
-      (index) => isWorthRebuilding(index) && garbageOf(index) >= GARBAGE_SHARE_MIN.ofIndex * index.bytes,
-    );
+    const wasteful = indexes.filter(isWasteful);
     const garbage = wasteful.reduce((sum, index) => sum + garbageOf(index), 0);
     if (garbage < GARBAGE_SHARE_MIN.ofLimit * this.#bytesMax) return [];
     return wasteful.sort((one, other) => garbageOf(other) - garbageOf(one));

@@ -21,7 +21,7 @@ import { Refusal } from '../../keyspace/refusal.ts';
 import type { ReadView } from '../../keyspace/write-set.ts';
 import { commandIn } from '../catalog.ts';
 import { parseDefinition } from '../definition/parser.ts';
-import { IndexMemory, isWorthRebuilding } from './index-memory.ts';
+import { IndexMemory } from './index-memory.ts';
 import { Pass } from './pass.ts';
 import { covers, PrefixTree } from './prefix-tree.ts';
 import { SearchIndex } from './search-index.ts';
@@ -66,6 +66,10 @@ const REVIEW_MS = 1_000;
  * memory limit is exceeded by this fraction.
  */
 const OVERDRAFT_SHARE = 1 / 8;
+
+/** An index that was unloaded is paced too, or steady writes could keep it from ever being complete. */
+const isPaced = (index: SearchIndex): boolean =>
+  index.isAwaited || index.shortage !== undefined || index.contents.backlog > BACKLOG_MAX;
 
 function checkLoaded({ unloaded }: SearchIndex): void {
   if (unloaded !== undefined) throw unloaded;
@@ -180,19 +184,16 @@ export class Indexes {
     this.#makeRoom();
     if (this.#unloaded.size === 0) return this.#memory.endTrials();
     if (nowMs < this.#reviewAt) return;
-    for (const index of this.#memory.dueReloads()) this.#reset(index, undefined);
+    for (const index of this.#memory.dueReloads(nowMs)) this.#reset(index, undefined);
     for (const index of this.#memory.dueTrials(nowMs)) {
       this.#memory.trials.add(index);
       this.#unbuilt.add(index);
-      // Pace the trial like an index that a search waits for, or steady writes could keep it from ever ending.
-      index.isAwaited = true;
     }
     this.#reviewAt = nowMs + REVIEW_MS;
   }
 
   #workOn(index: SearchIndex, isDone: () => boolean, isLate: () => boolean, pacedUntil: number): void {
-    const isPaced = index.isAwaited || index.contents.backlog > BACKLOG_MAX;
-    let owed = isPaced ? Math.min(index.newMarks, PACED_MARKS_MAX) : 0;
+    let owed = isPaced(index) ? Math.min(index.newMarks, PACED_MARKS_MAX) : 0;
     const finishesKeys = owed > 0;
     index.newMarks = 0;
     // `owed` counts the keys marked stale since the last call. Index one key more, so that the backlog shrinks.
@@ -215,7 +216,6 @@ export class Indexes {
     this.#unloaded.delete(index);
     index.unloaded = undefined;
     index.shortage = undefined;
-    index.isAwaited = false;
     this.#reviewAt = -Infinity;
     this.#source.onLoadChange?.(index.definition.name, true);
   }
@@ -270,7 +270,7 @@ export class Indexes {
 
   /** Only a build shows that an index does not fit: one that was in use may be large only by its garbage or backlog. */
   #shrink(index: SearchIndex): void {
-    if (index.hasBeenCurrent || isWorthRebuilding(index)) return this.#reset(index, undefined);
+    if (index.hasBeenCurrent) return this.#reset(index, undefined);
     if (index.shortage === undefined) this.#source.onLoadChange?.(index.definition.name, false);
     this.#unload(index, OVER_LIMIT);
   }

@@ -31,11 +31,13 @@ interface Compaction {
 }
 
 /** What is known about an index that did not fit. */
-export interface Shortage {
-  /** The largest size that a failed build has reached. */
+interface Shortage {
+  /** The largest size that the table scan of a failed build has reached. */
   readonly bytes: number;
-  /** The number of builds that have failed since an index was last dropped, without trials. */
+  /** The number of failed builds, without trials. */
   failures: number;
+  /** When the last failure was noticed. */
+  failedAt?: number;
 }
 
 export class SearchIndex {

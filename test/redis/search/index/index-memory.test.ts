@@ -200,6 +200,28 @@ describe('indexes with too little memory', () => {
     expect(changes).to.deep.equal(['-new']);
   });
 
+  for (const [size, outcome] of [
+    [7, 'old'],
+    [8, 'new'],
+  ])
+    it(`back off while updates overflow each build of ${size} documents, and end with the ${outcome} one`, () => {
+      const crowd = new CrowdedSlave({ old: 7, new: 7 });
+      const { slave } = crowd;
+      const builds = new Set();
+      slave.write(...documents(30));
+      crowd.resize('old', size);
+      for (let turn = 0; turn < 300; turn += 1) {
+        const { contents } = slave.indexNamed('old');
+        if (contents.end > 0) slave.write(`HSET ${contents.nameOf(0)} n ${turn}`);
+        slave.turn();
+        builds.add(contents);
+      }
+      expect(builds.size).to.be.at.most(12);
+      expect(crowd.loaded).to.deep.equal(['new']);
+      passRounds(slave, 2);
+      expect(crowd.loaded).to.deep.equal([outcome]);
+    });
+
   it('rebuild one within a transaction that finds it overflowing', () => {
     const { slave } = new CrowdedSlave({ old: 7 });
     slave.write(`HSET old:0 t ${VALUE.toUpperCase()}`);
