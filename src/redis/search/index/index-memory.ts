@@ -42,18 +42,26 @@ const isWasteful = (index: SearchIndex): boolean =>
   index.reclaimableBytes > GARBAGE_SHARE_MIN.possible * index.bytes &&
   garbageOf(index) >= GARBAGE_SHARE_MIN.likely * index.bytes;
 
-/** What a failed build shows of an index's size. Growth after the table scan may be the garbage of a burst of updates. */
-function provenBytesOf({ contents, builtBytes, bytes, broken }: SearchIndex): number {
-  if (contents.isFilled) return builtBytes;
+/** The fraction of a failed build's size up to which the keys that were written during it are ignored. */
+const MARKED_SHARE_MAX = 0.02;
+
+/** What a failed build shows of an index's size. Only its table scan counts: writes meanwhile may have left garbage. */
+function provenBytesOf({ contents, builtBytes, markedBytes, bytes, broken }: SearchIndex): number {
+  if (contents.isFilled) return builtBytes - markedBytes;
+  if (markedBytes > MARKED_SHARE_MAX * bytes) return bytes - markedBytes;
   return broken === undefined ? bytes : Infinity;
 }
+
+/** The size of an index without its deleted documents. The garbage of updates counts, since it would soon be back. */
+const shrunkenBytesOf = ({ bytes, contents }: SearchIndex): number =>
+  (bytes * contents.liveWeight) / Math.max(1, contents.peakWeight, contents.liveWeight);
 
 function forgetFailures(indexes: Iterable<SearchIndex>): void {
   for (const { shortage } of indexes) if (shortage !== undefined) shortage.failures = 0;
 }
 
 export class IndexMemory {
-  /** The pool limits each index alone. Their sum exceeds the limit until the next call of `victims`. */
+  /** The pool limits each index alone. Their sum may exceed the limit until the `victims` are unloaded. */
   readonly pool: MemoryPool;
   /** The indexes on trial, in the order in which they get free memory. */
   readonly trials = new Set<SearchIndex>();
@@ -90,8 +98,8 @@ export class IndexMemory {
   noteUnloading(index: SearchIndex): void {
     const { bytes = 0, failures = 0 } = index.shortage ?? {};
     index.shortage = { bytes: Math.max(provenBytesOf(index), bytes), failures: failures + 1 };
-    // An index that overflows after its scan will be back. The newer ones that it displaces must not back off with it.
-    if (index.contents.isFilled && this.#isLarge(index))
+    // An index that overflows with writes will be back. The newer ones that it displaces must not back off with it.
+    if ((index.contents.isFilled || provenBytesOf(index) < index.bytes) && this.#isLarge(index))
       forgetFailures(this.#byAge.slice(this.#byAge.indexOf(index) + 1));
   }
 
@@ -102,21 +110,27 @@ export class IndexMemory {
     forgetFailures(this.#byName.values());
   }
 
-  /** Yields the indexes that must give up their memory. The caller empties each before it takes the next. */
+  /** The indexes that have reached the limit alone. */
+  oversized(): readonly SearchIndex[] {
+    return this.#byAge.filter(({ broken }) => broken?.error === this.pool.refusal);
+  }
+
+  /**
+   * The indexes to rebuild if the loaded ones exceed the limit: those with much garbage, and all newer ones whose builds
+   * are unfinished. These would otherwise end first, and seem to fit in memory that the older ones need again.
+   */
+  dueRebuilds(): readonly SearchIndex[] {
+    const loaded = this.#loaded;
+    if (loaded.reduce((sum, { bytes }) => sum + bytes, 0) <= this.#bytesMax) return [];
+    const [oldest] = this.#wastefulAmong(loaded);
+    if (oldest === undefined) return [];
+    return loaded.slice(loaded.indexOf(oldest)).filter((index) => isWasteful(index) || !index.hasBeenCurrent);
+  }
+
+  /** The indexes that do not fit beside the older ones, and the trials for which no memory is free. */
   *victims(): Iterable<SearchIndex> {
-    yield* this.#byAge.filter(({ broken }) => broken?.error === this.pool.refusal);
-    // An index with any other error is left to the caller, who must report that error.
-    const loaded = this.#byAge.filter(
-      ({ unloaded, broken }) => unloaded === undefined && broken === undefined,
-    );
-    let excess = loaded.reduce((sum, { bytes }) => sum + bytes, -this.#bytesMax);
-    for (const index of excess > 0 ? this.#wastefulAmong(loaded) : []) {
-      if (excess <= -GARBAGE_SHARE_MIN.ofLimit * this.#bytesMax) break;
-      excess -= garbageOf(index);
-      yield index;
-    }
     let room = this.#bytesMax;
-    for (const index of [...loaded, ...this.trials])
+    for (const index of [...this.#loaded, ...this.trials])
       if (index.bytes > room) yield index;
       else room -= index.bytes;
   }
@@ -133,7 +147,7 @@ export class IndexMemory {
         const hasWaited = nowMs - shortage.failedAt >= reloadDelayMsAfter(shortage.failures);
         if (hasWaited && shortage.bytes < room) due.push(index);
       } else if (!index.contents.isFilled) break;
-      else room -= wasteful.has(index) ? index.liveBytes : index.bytes;
+      else room -= wasteful.has(index) ? shrunkenBytesOf(index) : index.bytes;
     }
     return due;
   }
@@ -166,15 +180,19 @@ export class IndexMemory {
     return (this.#sorted ??= oldestFirst(this.#byName, this.#serials));
   }
 
+  /** Leaves out broken indexes, whose errors are still to be reported. */
+  get #loaded(): readonly SearchIndex[] {
+    return this.#byAge.filter(({ unloaded, broken }) => unloaded === undefined && broken === undefined);
+  }
+
   #isLarge({ bytes }: SearchIndex): boolean {
     return bytes >= LARGE_SHARE * this.#bytesMax;
   }
 
-  /** The indexes that may be rebuilt to make room for others, those with the most garbage first. */
+  /** The indexes that may be rebuilt to make room for others. */
   #wastefulAmong(indexes: readonly SearchIndex[]): readonly SearchIndex[] {
     const wasteful = indexes.filter(isWasteful);
     const garbage = wasteful.reduce((sum, index) => sum + garbageOf(index), 0);
-    if (garbage < GARBAGE_SHARE_MIN.ofLimit * this.#bytesMax) return [];
-    return wasteful.sort((one, other) => garbageOf(other) - garbageOf(one));
+    return garbage < GARBAGE_SHARE_MIN.ofLimit * this.#bytesMax ? [] : wasteful;
   }
 }

@@ -265,6 +265,8 @@ export class Indexes {
 
   #makeRoom(overdraftShare = 0): void {
     if (this.#memory.pool.bytes <= (1 + overdraftShare) * this.#source.bytesMax) return;
+    for (const index of this.#memory.oversized()) this.#shrink(index);
+    for (const index of this.#memory.dueRebuilds()) this.#reset(index, undefined);
     for (const victim of this.#memory.victims()) this.#shrink(victim);
   }
 

@@ -67,6 +67,8 @@ export class SearchIndex {
   shortage: Shortage | undefined;
   /** The size of the contents when they were built or compacted, and so had no garbage. */
   builtBytes = 0;
+  /** The memory taken for the keys that were marked stale during the table scan. */
+  markedBytes = 0;
   uses = 0;
   readonly dialects = new Set<number>();
   failures: Failures | undefined;
@@ -115,7 +117,10 @@ export class SearchIndex {
   }
 
   mark(name: Key, isCollection: boolean): void {
+    const { memory, isFilled } = this.contents;
+    const { bytes } = memory;
     this.contents.mark(name, isCollection);
+    if (!isFilled) this.markedBytes += memory.bytes - bytes;
     this.#compaction?.next.mark(name, isCollection);
     this.newMarks += 1;
   }
@@ -146,6 +151,7 @@ export class SearchIndex {
     this.close();
     this.isNew = false;
     this.hasBeenCurrent = false;
+    this.markedBytes = 0;
     this.failures = undefined;
     this.fieldFailures.clear();
     this.contents = this.#counting(new Contents(this.definition, this.#pool));

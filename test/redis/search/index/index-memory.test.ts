@@ -222,6 +222,32 @@ describe('indexes with too little memory', () => {
       expect(crowd.loaded).to.deep.equal([outcome]);
     });
 
+  it('do not keep rebuilding an updated one for a newer one that never fits', () => {
+    const { slave, changes } = new CrowdedSlave({ old: 0, new: 0 });
+    const put = (key: string): void => slave.write(`HSET ${key} t ${VALUE.slice(0, 1_000)}`);
+    for (let n = 0; n < 70; n += 1) put(`old:${n}`);
+    slave.write(`HSET new:1 t ${'x'.repeat(950_000)}`);
+    finishWork(slave);
+    for (let turn = 0; turn < 600; turn += 1) {
+      put(`old:${turn % 70}`);
+      slave.slave.bench.now += 100;
+      slave.turn();
+      expect(slave.indexNamed('old').contents.isFilled).to.equal(true);
+    }
+    expect(changes).to.deep.equal(['-new']);
+  });
+
+  it('keep the older one if short-lived keys overflow its table scan', () => {
+    const crowd = new CrowdedSlave({ old: 7, new: 7 });
+    crowd.slave.write('FT.ALTER old SCHEMA ADD n NUMERIC');
+    for (let n = 0; n < 500; n += 1) {
+      const key = `old:${n}${'k'.repeat(1_000)}`;
+      crowd.slave.write(`SET ${key} 1`, `DEL ${key}`);
+    }
+    finishWork(crowd.slave);
+    expect(crowd.loaded).to.deep.equal(['old']);
+  });
+
   it('rebuild one within a transaction that finds it overflowing', () => {
     const { slave } = new CrowdedSlave({ old: 7 });
     slave.write(`HSET old:0 t ${VALUE.toUpperCase()}`);
