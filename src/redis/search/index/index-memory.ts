@@ -18,6 +18,9 @@ import type { SearchIndex } from './search-index.ts';
  */
 const GARBAGE_SHARE_MIN = { possible: 0.25, likely: 0.1, ofLimit: 0.02 };
 
+/** How far one index may exceed the limit within a step. A query that adds rows fails only beyond that. */
+const STEP_FACTOR_MAX = 1.5;
+
 /** After so many failed builds, reloads back off, since each may displace newer indexes. */
 const PROMPT_RELOADS = 4;
 const reloadDelayMsAfter = (failures: number): number =>
@@ -38,7 +41,7 @@ const pauseMsAfter = (roundMs: number): number => Math.min(Math.max(20 * roundMs
 const garbageOf = ({ bytes, liveBytes }: SearchIndex): number => bytes - liveBytes;
 
 const isWasteful = (index: SearchIndex): boolean =>
-  index.hasBeenCurrent &&
+  index.isEstablished &&
   index.reclaimableBytes > GARBAGE_SHARE_MIN.possible * index.bytes &&
   garbageOf(index) >= GARBAGE_SHARE_MIN.likely * index.bytes;
 
@@ -65,6 +68,8 @@ export class IndexMemory {
   readonly pool: MemoryPool;
   /** The indexes on trial, in the order in which they get free memory. */
   readonly trials = new Set<SearchIndex>();
+  /** The unfinished builds that `dueRebuilds` has asked for, oldest index first. They must end in this order. */
+  readonly rebuilds = new Set<SearchIndex>();
   readonly #bytesMax: number;
   readonly #byName: ReadonlyMap<string, SearchIndex>;
   readonly #serials = new Map<string, number>();
@@ -74,7 +79,7 @@ export class IndexMemory {
   #nextRoundAt: number | undefined;
 
   constructor(byName: ReadonlyMap<string, SearchIndex>, bytesMax: number, refusal: Refusal) {
-    this.pool = { bytes: 0, bytesMax: Infinity, accountBytesMax: bytesMax, refusal };
+    this.pool = { bytes: 0, bytesMax: Infinity, accountBytesMax: STEP_FACTOR_MAX * bytesMax, refusal };
     this.#bytesMax = bytesMax;
     this.#byName = byName;
   }
@@ -110,21 +115,25 @@ export class IndexMemory {
     forgetFailures(this.#byName.values());
   }
 
-  /** The indexes that have reached the limit alone. */
+  /** The indexes that exceed the limit alone. */
   oversized(): readonly SearchIndex[] {
-    return this.#byAge.filter(({ broken }) => broken?.error === this.pool.refusal);
+    return this.#byAge.filter(({ broken, contents }) =>
+      broken === undefined ? contents.memory.bytes > this.#bytesMax : broken.error === this.pool.refusal,
+    );
   }
 
   /**
    * The indexes to rebuild if the loaded ones exceed the limit: those with much garbage, and all newer ones whose builds
-   * are unfinished. These would otherwise end first, and seem to fit in memory that the older ones need again.
+   * are unfinished. These would otherwise end first, and seem to fit in memory that the older ones need again. There
+   * are none until the last such rebuilds have ended, so each attempt to build an index interrupts the others only once.
    */
   dueRebuilds(): readonly SearchIndex[] {
+    if (this.rebuilds.size > 0) return [];
     const loaded = this.#loaded;
     if (loaded.reduce((sum, { bytes }) => sum + bytes, 0) <= this.#bytesMax) return [];
     const [oldest] = this.#wastefulAmong(loaded);
     if (oldest === undefined) return [];
-    return loaded.slice(loaded.indexOf(oldest)).filter((index) => isWasteful(index) || !index.hasBeenCurrent);
+    return loaded.slice(loaded.indexOf(oldest)).filter((index) => isWasteful(index) || !index.isEstablished);
   }
 
   /** The indexes that do not fit beside the older ones, and the trials for which no memory is free. */

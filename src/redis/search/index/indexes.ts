@@ -67,10 +67,6 @@ const REVIEW_MS = 1_000;
  */
 const OVERDRAFT_SHARE = 1 / 8;
 
-/** An index that was unloaded is paced too, or steady writes could keep it from ever being complete. */
-const isPaced = (index: SearchIndex): boolean =>
-  index.isAwaited || index.shortage !== undefined || index.contents.backlog > BACKLOG_MAX;
-
 function checkLoaded({ unloaded }: SearchIndex): void {
   if (unloaded !== undefined) throw unloaded;
 }
@@ -182,6 +178,7 @@ export class Indexes {
   reload(nowMs: number): void {
     // Marks, and the rows that queries add for uncommitted documents, are not followed by `#check`.
     this.#makeRoom();
+    this.#endRebuilds();
     if (this.#unloaded.size === 0) return this.#memory.endTrials();
     if (nowMs < this.#reviewAt) return;
     for (const index of this.#memory.dueReloads(nowMs)) this.#reset(index, undefined);
@@ -193,7 +190,7 @@ export class Indexes {
   }
 
   #workOn(index: SearchIndex, isDone: () => boolean, isLate: () => boolean, pacedUntil: number): void {
-    let owed = isPaced(index) ? Math.min(index.newMarks, PACED_MARKS_MAX) : 0;
+    let owed = this.#isPaced(index) ? Math.min(index.newMarks, PACED_MARKS_MAX) : 0;
     const finishesKeys = owed > 0;
     index.newMarks = 0;
     // `owed` counts the keys marked stale since the last call. Index one key more, so that the backlog shrinks.
@@ -205,12 +202,27 @@ export class Indexes {
       if (owed >= 0 && this.#source.clock() > pacedUntil) owed = -1;
     }
     this.#check(index);
-    if (index.isCurrent) this.#noteCurrent(index);
+    if (this.#memory.rebuilds.has(index)) this.#endRebuilds();
+    else if (index.isCurrent) this.#establish(index);
     index.compactIfDue(this.#source.garbageMin, this.#memory.freeBytes);
   }
 
-  #noteCurrent(index: SearchIndex): void {
-    index.hasBeenCurrent = true;
+  /** A build for lack of memory is paced too, or steady writes could keep it from ever being complete. */
+  #isPaced(index: SearchIndex): boolean {
+    const lacksMemory = index.shortage !== undefined || this.#memory.rebuilds.has(index);
+    return index.isAwaited || lacksMemory || index.contents.backlog > BACKLOG_MAX;
+  }
+
+  #endRebuilds(): void {
+    for (const index of this.#memory.rebuilds) {
+      if (!index.isCurrent) return;
+      this.#memory.rebuilds.delete(index);
+      this.#establish(index);
+    }
+  }
+
+  #establish(index: SearchIndex): void {
+    index.isEstablished = true;
     if (index.shortage === undefined) return;
     this.#memory.trials.delete(index);
     this.#unloaded.delete(index);
@@ -266,13 +278,16 @@ export class Indexes {
   #makeRoom(overdraftShare = 0): void {
     if (this.#memory.pool.bytes <= (1 + overdraftShare) * this.#source.bytesMax) return;
     for (const index of this.#memory.oversized()) this.#shrink(index);
-    for (const index of this.#memory.dueRebuilds()) this.#reset(index, undefined);
+    for (const index of this.#memory.dueRebuilds()) {
+      this.#reset(index, undefined);
+      this.#memory.rebuilds.add(index);
+    }
     for (const victim of this.#memory.victims()) this.#shrink(victim);
   }
 
   /** Only a build shows that an index does not fit: one that was in use may be large only by its garbage or backlog. */
   #shrink(index: SearchIndex): void {
-    if (index.hasBeenCurrent) return this.#reset(index, undefined);
+    if (index.isEstablished) return this.#reset(index, undefined);
     if (index.shortage === undefined) this.#source.onLoadChange?.(index.definition.name, false);
     this.#unload(index, OVER_LIMIT);
   }
@@ -300,6 +315,7 @@ export class Indexes {
   #forget(index: SearchIndex): void {
     this.#busy.delete(index);
     this.#unbuilt.delete(index);
+    this.#memory.rebuilds.delete(index);
     this.#unloaded.delete(index);
     this.#memory.trials.delete(index);
     this.#reviewAt = -Infinity;

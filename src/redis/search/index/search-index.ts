@@ -61,8 +61,8 @@ export class SearchIndex {
    */
   isAwaited = false;
   newMarks = 0;
-  /** Whether `isCurrent` has been true since the last reset. */
-  hasBeenCurrent = false;
+  /** Whether the last build has ended, with its backlog, and so has shown that the index fits. */
+  isEstablished = false;
   /** Set from when the index is unloaded until it is complete again. */
   shortage: Shortage | undefined;
   /** The size of the contents when they were built or compacted, and so had no garbage. */
@@ -150,7 +150,7 @@ export class SearchIndex {
   reset(): void {
     this.close();
     this.isNew = false;
-    this.hasBeenCurrent = false;
+    this.isEstablished = false;
     this.markedBytes = 0;
     this.failures = undefined;
     this.fieldFailures.clear();

@@ -248,6 +248,34 @@ describe('indexes with too little memory', () => {
     expect(crowd.loaded).to.deep.equal(['old']);
   });
 
+  it('answer a search whose own transaction overflows the memory with garbage', () => {
+    const { slave } = new CrowdedSlave({ old: 7 });
+    const write = `HSET old:0 t ${VALUE.toUpperCase()}`;
+    expect(slave.say('MULTI', write, 'FT.SEARCH old * LIMIT 0 0', 'EXEC')[3]).to.equal('*2 :0 *1 :7');
+  });
+
+  it('rebuild a busy older one only once for each attempt of a busy newer one', () => {
+    const crowd = new CrowdedSlave();
+    const { slave } = crowd;
+    const builds = new Set();
+    slave.state.host.limits.search.garbageBytes = Infinity;
+    crowd.resize('old', 0);
+    finishWork(slave);
+    crowd.resize('new', 0);
+    const newer = slave.indexNamed('new');
+    for (let turn = 0; turn < 400; turn += 1) {
+      const { contents } = slave.indexNamed('old');
+      if (!contents.isFilled && newer.unloaded === undefined) builds.add(contents);
+      slave.write(`HSET old:0 n ${turn} t ${VALUE.slice(0, 20_000)}`);
+      // With all its keys stale, the newer index overflows only after its table scan.
+      if (newer.unloaded === undefined && newer.contents.keys.size < 31)
+        for (let n = 0; n < 31; n += 1) slave.write(`HSET new:${n} n ${turn} t ${VALUE.slice(0, 34_000)}`);
+      slave.turn();
+    }
+    expect(builds.size).to.be.within(1, 5);
+    expect(crowd.loaded).to.deep.equal(['old']);
+  });
+
   it('rebuild one within a transaction that finds it overflowing', () => {
     const { slave } = new CrowdedSlave({ old: 7 });
     slave.write(`HSET old:0 t ${VALUE.toUpperCase()}`);
