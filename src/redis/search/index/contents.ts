@@ -71,8 +71,6 @@ export class Contents {
   onFailure: ((name: Key, failure: IndexingFailure) => void) | undefined;
   liveWeight = 0;
   totalWeight = 0;
-  /** The highest `liveWeight` so far. */
-  peakWeight = 0;
   readonly #pool: MemoryPool;
   readonly #filter: ReturnType<typeof filterOf>;
   readonly #rowWeight: number;
@@ -307,7 +305,6 @@ export class Contents {
     const weight =
       entry === undefined ? 0 : KEY_WEIGHT + name.length + (row === undefined ? 0 : this.#rowWeights.at(row));
     this.liveWeight += weight - this.#weights.at(id);
-    this.peakWeight = Math.max(this.peakWeight, this.liveWeight);
     this.#weights.set(id, weight);
   }
 

@@ -4,8 +4,11 @@
  *
  * An unloaded index returns in one of two ways:
  *   - It is *reloaded* when the older ones leave more room than its failed builds took. It may displace newer ones.
- *   - Only a build can show that it has shrunk, so it is built *on trial* now and then. It then uses only free memory,
- *     and counts as unloaded until it is complete. So an index that never fits does not keep interrupting the others.
+ *   - It is built *on trial* now and then. It then uses only free memory, and counts as unloaded until it is complete.
+ *
+ * A failed build proves nothing for long: the index may shrink, or may have held the garbage of a burst of writes. So
+ * failures expire, ever more rarely. Hence the oldest indexes that fit are loaded in the end, and an index that never
+ * fits interrupts the others only a few times.
  */
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { oldestFirst } from '../catalog.ts';
@@ -21,12 +24,13 @@ const GARBAGE_SHARE_MIN = { possible: 0.25, likely: 0.1, ofLimit: 0.02 };
 /** How far one index may exceed the limit within a step. A query that adds rows fails only beyond that. */
 const STEP_FACTOR_MAX = 1.5;
 
-/** After so many failed builds, reloads back off, since each may displace newer indexes. */
-const PROMPT_RELOADS = 4;
-const reloadDelayMsAfter = (failures: number): number =>
-  failures <= PROMPT_RELOADS ? 0 : 4 ** (failures - PROMPT_RELOADS) * 2_500;
+/** Reloads stop after so many failures. Otherwise thousands of indexes could take turns at a small remainder. */
+const FAILURES_MAX = 8;
 
-/** When an index gives up this fraction of the memory, the unloaded ones need not wait for their next attempts. */
+/** How long failures are remembered for an index that has been unloaded for `ageMs`: from a minute to a day. */
+const expiryMsAt = (ageMs: number): number => Math.min(Math.max(4 * ageMs, 60_000), 86_400_000);
+
+/** Dropping an index that has this fraction of the memory ends the pause between trials. */
 const LARGE_SHARE = 0.05;
 
 /**
@@ -44,24 +48,6 @@ const isWasteful = (index: SearchIndex): boolean =>
   index.isEstablished &&
   index.reclaimableBytes > GARBAGE_SHARE_MIN.possible * index.bytes &&
   garbageOf(index) >= GARBAGE_SHARE_MIN.likely * index.bytes;
-
-/** The fraction of a failed build's size up to which the keys that were written during it are ignored. */
-const MARKED_SHARE_MAX = 0.02;
-
-/** What a failed build shows of an index's size. Only its table scan counts: writes meanwhile may have left garbage. */
-function provenBytesOf({ contents, builtBytes, markedBytes, bytes, broken }: SearchIndex): number {
-  if (contents.isFilled) return builtBytes - markedBytes;
-  if (markedBytes > MARKED_SHARE_MAX * bytes) return bytes - markedBytes;
-  return broken === undefined ? bytes : Infinity;
-}
-
-/** The size of an index without its deleted documents. The garbage of updates counts, since it would soon be back. */
-const shrunkenBytesOf = ({ bytes, contents }: SearchIndex): number =>
-  (bytes * contents.liveWeight) / Math.max(1, contents.peakWeight, contents.liveWeight);
-
-function forgetFailures(indexes: Iterable<SearchIndex>): void {
-  for (const { shortage } of indexes) if (shortage !== undefined) shortage.failures = 0;
-}
 
 export class IndexMemory {
   /** The pool limits each index alone. Their sum may exceed the limit until the `victims` are unloaded. */
@@ -101,18 +87,14 @@ export class IndexMemory {
 
   /** Must be called before a loaded index is unloaded, while it still has its contents. */
   noteUnloading(index: SearchIndex): void {
-    const { bytes = 0, failures = 0 } = index.shortage ?? {};
-    index.shortage = { bytes: Math.max(provenBytesOf(index), bytes), failures: failures + 1 };
-    // An index that overflows with writes will be back. The newer ones that it displaces must not back off with it.
-    if ((index.contents.isFilled || provenBytesOf(index) < index.bytes) && this.#isLarge(index))
-      forgetFailures(this.#byAge.slice(this.#byAge.indexOf(index) + 1));
+    const shortage = (index.shortage ??= { bytes: 0, failures: 0 });
+    shortage.bytes = index.broken === undefined ? Math.max(index.bytes, shortage.bytes) : Infinity;
+    shortage.failures += 1;
   }
 
   /** Must be called before an index is dropped, while it still has its contents. */
   noteDrop(index: SearchIndex): void {
-    if (!this.#isLarge(index)) return;
-    this.#nextRoundAt = -Infinity;
-    forgetFailures(this.#byName.values());
+    if (index.bytes >= LARGE_SHARE * this.#bytesMax) this.#nextRoundAt = -Infinity;
   }
 
   /** The indexes that exceed the limit alone. */
@@ -131,9 +113,11 @@ export class IndexMemory {
     if (this.rebuilds.size > 0) return [];
     const loaded = this.#loaded;
     if (loaded.reduce((sum, { bytes }) => sum + bytes, 0) <= this.#bytesMax) return [];
-    const [oldest] = this.#wastefulAmong(loaded);
-    if (oldest === undefined) return [];
-    return loaded.slice(loaded.indexOf(oldest)).filter((index) => isWasteful(index) || !index.isEstablished);
+    const garbage = loaded.filter(isWasteful).reduce((sum, index) => sum + garbageOf(index), 0);
+    if (garbage < GARBAGE_SHARE_MIN.ofLimit * this.#bytesMax) return [];
+    return loaded
+      .slice(loaded.findIndex(isWasteful))
+      .filter((index) => isWasteful(index) || !index.isEstablished);
   }
 
   /** The indexes that do not fit beside the older ones, and the trials for which no memory is free. */
@@ -146,17 +130,15 @@ export class IndexMemory {
 
   /** The unloaded indexes for which the older ones now leave room. That is unknown behind an index in a build. */
   dueReloads(nowMs: number): readonly SearchIndex[] {
+    this.#expireFailures(nowMs);
     const due: SearchIndex[] = [];
-    const wasteful = new Set(this.#wastefulAmong(this.#byAge));
     let room = this.#bytesMax;
     for (const index of this.#byAge) {
       const { unloaded, shortage } = index;
       if (unloaded !== undefined && shortage !== undefined) {
-        shortage.failedAt ??= nowMs;
-        const hasWaited = nowMs - shortage.failedAt >= reloadDelayMsAfter(shortage.failures);
-        if (hasWaited && shortage.bytes < room) due.push(index);
+        if (shortage.bytes < room && shortage.failures < FAILURES_MAX) due.push(index);
       } else if (!index.contents.isFilled) break;
-      else room -= wasteful.has(index) ? shrunkenBytesOf(index) : index.bytes;
+      else room -= index.bytes;
     }
     return due;
   }
@@ -194,14 +176,18 @@ export class IndexMemory {
     return this.#byAge.filter(({ unloaded, broken }) => unloaded === undefined && broken === undefined);
   }
 
-  #isLarge({ bytes }: SearchIndex): boolean {
-    return bytes >= LARGE_SHARE * this.#bytesMax;
-  }
-
-  /** The indexes that may be rebuilt to make room for others. */
-  #wastefulAmong(indexes: readonly SearchIndex[]): readonly SearchIndex[] {
-    const wasteful = indexes.filter(isWasteful);
-    const garbage = wasteful.reduce((sum, index) => sum + garbageOf(index), 0);
-    return garbage < GARBAGE_SHARE_MIN.ofLimit * this.#bytesMax ? [] : wasteful;
+  /** When an index's failures expire, so do those of all newer ones, so that their reloads share one interruption. */
+  #expireFailures(nowMs: number): void {
+    let isDue = false;
+    for (const { shortage } of this.#byAge) {
+      if (shortage === undefined) continue;
+      shortage.since ??= nowMs;
+      shortage.expiresAt ??= nowMs + expiryMsAt(0);
+      isDue ||= nowMs >= shortage.expiresAt;
+      if (!isDue) continue;
+      shortage.bytes = 0;
+      shortage.failures = 0;
+      shortage.expiresAt = nowMs + expiryMsAt(nowMs - shortage.since);
+    }
   }
 }

@@ -207,10 +207,10 @@ export class Indexes {
     index.compactIfDue(this.#source.garbageMin, this.#memory.freeBytes);
   }
 
-  /** A build for lack of memory is paced too, or steady writes could keep it from ever being complete. */
+  /** When memory is short, the backlog of a build is paced too. Steady writes could otherwise keep it from ending. */
   #isPaced(index: SearchIndex): boolean {
-    const lacksMemory = index.shortage !== undefined || this.#memory.rebuilds.has(index);
-    return index.isAwaited || lacksMemory || index.contents.backlog > BACKLOG_MAX;
+    const isMemoryShort = index.shortage !== undefined || this.#memory.freeBytes < this.#source.bytesMax / 2;
+    return index.isAwaited || (isMemoryShort && !index.isEstablished) || index.contents.backlog > BACKLOG_MAX;
   }
 
   #endRebuilds(): void {
@@ -289,7 +289,7 @@ export class Indexes {
   #shrink(index: SearchIndex): void {
     if (index.isEstablished) return this.#reset(index, undefined);
     if (index.shortage === undefined) this.#source.onLoadChange?.(index.definition.name, false);
-    this.#unload(index, OVER_LIMIT);
+    this.#unload(index, index.unloaded ?? OVER_LIMIT);
   }
 
   #unload(index: SearchIndex, refusal: Refusal): void {

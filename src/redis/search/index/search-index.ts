@@ -32,12 +32,12 @@ interface Compaction {
 
 /** What is known about an index that did not fit. */
 interface Shortage {
-  /** The largest size that the table scan of a failed build has reached. */
-  readonly bytes: number;
-  /** The number of failed builds, without trials. */
+  /** The largest size that a build has failed at, and the number of failed builds. Trials do not count. */
+  bytes: number;
   failures: number;
-  /** When the last failure was noticed. */
-  failedAt?: number;
+  /** When the shortage was first noticed, and when `bytes` and `failures` are next forgotten. */
+  since?: number;
+  expiresAt?: number;
 }
 
 export class SearchIndex {
@@ -67,8 +67,6 @@ export class SearchIndex {
   shortage: Shortage | undefined;
   /** The size of the contents when they were built or compacted, and so had no garbage. */
   builtBytes = 0;
-  /** The memory taken for the keys that were marked stale during the table scan. */
-  markedBytes = 0;
   uses = 0;
   readonly dialects = new Set<number>();
   failures: Failures | undefined;
@@ -117,10 +115,7 @@ export class SearchIndex {
   }
 
   mark(name: Key, isCollection: boolean): void {
-    const { memory, isFilled } = this.contents;
-    const { bytes } = memory;
     this.contents.mark(name, isCollection);
-    if (!isFilled) this.markedBytes += memory.bytes - bytes;
     this.#compaction?.next.mark(name, isCollection);
     this.newMarks += 1;
   }
@@ -151,7 +146,6 @@ export class SearchIndex {
     this.close();
     this.isNew = false;
     this.isEstablished = false;
-    this.markedBytes = 0;
     this.failures = undefined;
     this.fieldFailures.clear();
     this.contents = this.#counting(new Contents(this.definition, this.#pool));

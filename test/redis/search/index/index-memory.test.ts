@@ -26,6 +26,13 @@ function passRounds(slave: SearchingSlave, count: number): void {
   finishWork(slave);
 }
 
+/** Lets enough time pass for all failures to expire. */
+function passDay(slave: SearchingSlave): void {
+  finishWork(slave);
+  slave.slave.bench.now += 86_400_000;
+  finishWork(slave);
+}
+
 const ROOM = 11;
 /** An index grows in chunks that double. These numbers of documents fill them exactly. */
 const SIZES = [0, 1, 3, 7, 15];
@@ -70,7 +77,7 @@ class CrowdedSlave {
     for (const [name, size] of this.sizes) {
       const [reply] = this.slave.say(`FT.SEARCH ${name} * LIMIT 0 0`);
       expect(reply.replace(/^-LIMIT.*/, '-LIMIT'), name).to.equal(size <= room ? `*1 :${size}` : '-LIMIT');
-      if (size <= room) room -= size;
+      room -= Math.floor(this.slave.indexNamed(name).bytes / VALUE.length);
     }
   }
 
@@ -218,7 +225,7 @@ describe('indexes with too little memory', () => {
       }
       expect(builds.size).to.be.at.most(12);
       expect(crowd.loaded).to.deep.equal(['new']);
-      passRounds(slave, 2);
+      passDay(slave);
       expect(crowd.loaded).to.deep.equal([outcome]);
     });
 
@@ -230,21 +237,21 @@ describe('indexes with too little memory', () => {
     finishWork(slave);
     for (let turn = 0; turn < 600; turn += 1) {
       put(`old:${turn % 70}`);
-      slave.slave.bench.now += 100;
+      slave.slave.bench.now += 90;
       slave.turn();
       expect(slave.indexNamed('old').contents.isFilled).to.equal(true);
     }
     expect(changes).to.deep.equal(['-new']);
   });
 
-  it('keep the older one if short-lived keys overflow its table scan', () => {
+  it('bring the older one back if short-lived keys overflow its table scan', () => {
     const crowd = new CrowdedSlave({ old: 7, new: 7 });
     crowd.slave.write('FT.ALTER old SCHEMA ADD n NUMERIC');
     for (let n = 0; n < 500; n += 1) {
       const key = `old:${n}${'k'.repeat(1_000)}`;
       crowd.slave.write(`SET ${key} 1`, `DEL ${key}`);
     }
-    finishWork(crowd.slave);
+    passRounds(crowd.slave, 6);
     expect(crowd.loaded).to.deep.equal(['old']);
   });
 
@@ -272,8 +279,20 @@ describe('indexes with too little memory', () => {
         for (let n = 0; n < 31; n += 1) slave.write(`HSET new:${n} n ${turn} t ${VALUE.slice(0, 34_000)}`);
       slave.turn();
     }
-    expect(builds.size).to.be.within(1, 5);
+    expect(builds.size).to.be.within(1, newer.shortage.failures);
     expect(crowd.loaded).to.deep.equal(['old']);
+  });
+
+  it('interrupt a newer one only three times in an hour for older ones that never fit', () => {
+    const { slave } = new CrowdedSlave({ a: 8, b: 8, c: 8, new: 7 });
+    const builds = new Set();
+    for (let seconds = 0; seconds < 3_600; seconds += 30) {
+      slave.slave.bench.now += 30_000;
+      finishWork(slave);
+      expect(slave.indexNamed('new').isCurrent).to.equal(true);
+      builds.add(slave.indexNamed('new').contents);
+    }
+    expect(builds.size).to.equal(1 + 3);
   });
 
   it('rebuild one within a transaction that finds it overflowing', () => {
@@ -295,7 +314,7 @@ describe('indexes with too little memory', () => {
   });
 
   for (let seed = 1; seed <= 20; seed += 1)
-    it(`come to rest with all that fit, and with the oldest after a restart (seed ${seed})`, () => {
+    it(`come to rest with the oldest that fit, also after a restart (seed ${seed})`, () => {
       const random = prng(seed);
       const crowd = new CrowdedSlave({ first: 1 });
       const { slave, sizes, changes } = crowd;
@@ -309,17 +328,12 @@ describe('indexes with too little memory', () => {
         for (let turn = below(random, 12); turn > 0; turn -= 1) slave.turn();
         expect(usedRoom()).to.be.at.most(ROOM);
       }
-      finishWork(slave);
-      // The last round has seemed long if the clock jumped during it.
-      slave.slave.bench.now += 1_800_000;
-      passRounds(slave, sizes.size);
+      passDay(slave);
+      passDay(slave);
       expect(changes.splice(0)).not.to.include('-first');
       passRounds(slave, sizes.size);
       expect(changes).to.deep.equal([]);
-      for (const [name, size] of sizes)
-        if (crowd.loaded.includes(name))
-          expect(slave.say(`FT.SEARCH ${name} * LIMIT 0 0`)).to.deep.equal([`*1 :${size}`]);
-        else expect(size).to.be.above(ROOM - usedRoom());
+      crowd.expectOldestThatFit();
       crowd.restart();
       crowd.expectOldestThatFit();
     });
