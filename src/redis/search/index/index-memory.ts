@@ -16,8 +16,8 @@ import type { MemoryPool } from '../memory.ts';
 import type { SearchIndex } from './search-index.ts';
 
 /**
- * An index is rebuilt to make room for others if that may free the fraction `possible` of it, and the estimate of its
- * garbage is the fraction `likely`. Since a rebuild scans the table, all such indexes must free `ofLimit` of the memory.
+ * An index gives up its garbage for others if that may free the fraction `possible` of it, and the estimate of its
+ * garbage is the fraction `likely`. All such indexes together must free `ofLimit` of the memory.
  */
 const GARBAGE_SHARE_MIN = { possible: 0.25, likely: 0.1, ofLimit: 0.02 };
 
@@ -54,8 +54,6 @@ export class IndexMemory {
   readonly pool: MemoryPool;
   /** The indexes on trial, in the order in which they get free memory. */
   readonly trials = new Set<SearchIndex>();
-  /** The unfinished builds that `dueRebuilds` has asked for, oldest index first. They must end in this order. */
-  readonly rebuilds = new Set<SearchIndex>();
   readonly #bytesMax: number;
   readonly #byName: ReadonlyMap<string, SearchIndex>;
   readonly #serials = new Map<string, number>();
@@ -105,19 +103,23 @@ export class IndexMemory {
   }
 
   /**
-   * The indexes to rebuild if the loaded ones exceed the limit: those with much garbage, and all newer ones whose builds
-   * are unfinished. These would otherwise end first, and seem to fit in memory that the older ones need again. There
-   * are none until the last such rebuilds have ended, so each attempt to build an index interrupts the others only once.
+   * The indexes with much garbage, if the established ones exceed the limit. Unfinished builds do not count: they may
+   * never fit, and a rebuild makes searches wait.
    */
   dueRebuilds(): readonly SearchIndex[] {
-    if (this.rebuilds.size > 0) return [];
-    const loaded = this.#loaded;
-    if (loaded.reduce((sum, { bytes }) => sum + bytes, 0) <= this.#bytesMax) return [];
-    const garbage = loaded.filter(isWasteful).reduce((sum, index) => sum + garbageOf(index), 0);
-    if (garbage < GARBAGE_SHARE_MIN.ofLimit * this.#bytesMax) return [];
-    return loaded
-      .slice(loaded.findIndex(isWasteful))
-      .filter((index) => isWasteful(index) || !index.isEstablished);
+    const established = this.#loaded.filter(({ isEstablished }) => isEstablished);
+    const isFull = established.reduce((sum, { bytes }) => sum + bytes, 0) > this.#bytesMax;
+    return isFull ? this.#wasteful : [];
+  }
+
+  /** The indexes to compact early, to make room for unloaded ones. Their live sizes are estimates, so each gets double. */
+  *dueCompactions(): Iterable<SearchIndex> {
+    let room = this.freeBytes;
+    for (const index of this.#wasteful) {
+      if (2 * index.liveBytes > room) continue;
+      room -= 2 * index.liveBytes;
+      yield index;
+    }
   }
 
   /** The indexes that do not fit beside the older ones, and the trials for which no memory is free. */
@@ -174,6 +176,12 @@ export class IndexMemory {
   /** Leaves out broken indexes, whose errors are still to be reported. */
   get #loaded(): readonly SearchIndex[] {
     return this.#byAge.filter(({ unloaded, broken }) => unloaded === undefined && broken === undefined);
+  }
+
+  get #wasteful(): readonly SearchIndex[] {
+    const wasteful = this.#loaded.filter(isWasteful);
+    const garbage = wasteful.reduce((sum, index) => sum + garbageOf(index), 0);
+    return garbage < GARBAGE_SHARE_MIN.ofLimit * this.#bytesMax ? [] : wasteful;
   }
 
   /** When an index's failures expire, so do those of all newer ones, so that their reloads share one interruption. */

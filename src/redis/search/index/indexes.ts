@@ -178,9 +178,12 @@ export class Indexes {
   reload(nowMs: number): void {
     // Marks, and the rows that queries add for uncommitted documents, are not followed by `#check`.
     this.#makeRoom();
-    this.#endRebuilds();
     if (this.#unloaded.size === 0) return this.#memory.endTrials();
     if (nowMs < this.#reviewAt) return;
+    for (const index of this.#memory.dueCompactions()) {
+      index.beginCompaction();
+      this.#busy.add(index);
+    }
     for (const index of this.#memory.dueReloads(nowMs)) this.#reset(index, undefined);
     for (const index of this.#memory.dueTrials(nowMs)) {
       this.#memory.trials.add(index);
@@ -202,8 +205,7 @@ export class Indexes {
       if (owed >= 0 && this.#source.clock() > pacedUntil) owed = -1;
     }
     this.#check(index);
-    if (this.#memory.rebuilds.has(index)) this.#endRebuilds();
-    else if (index.isCurrent) this.#establish(index);
+    if (index.isCurrent) this.#establish(index);
     index.compactIfDue(this.#source.garbageMin, this.#memory.freeBytes);
   }
 
@@ -211,14 +213,6 @@ export class Indexes {
   #isPaced(index: SearchIndex): boolean {
     const isMemoryShort = index.shortage !== undefined || this.#memory.freeBytes < this.#source.bytesMax / 2;
     return index.isAwaited || (isMemoryShort && !index.isEstablished) || index.contents.backlog > BACKLOG_MAX;
-  }
-
-  #endRebuilds(): void {
-    for (const index of this.#memory.rebuilds) {
-      if (!index.isCurrent) return;
-      this.#memory.rebuilds.delete(index);
-      this.#establish(index);
-    }
   }
 
   #establish(index: SearchIndex): void {
@@ -278,10 +272,7 @@ export class Indexes {
   #makeRoom(overdraftShare = 0): void {
     if (this.#memory.pool.bytes <= (1 + overdraftShare) * this.#source.bytesMax) return;
     for (const index of this.#memory.oversized()) this.#shrink(index);
-    for (const index of this.#memory.dueRebuilds()) {
-      this.#reset(index, undefined);
-      this.#memory.rebuilds.add(index);
-    }
+    for (const index of this.#memory.dueRebuilds()) this.#reset(index, undefined);
     for (const victim of this.#memory.victims()) this.#shrink(victim);
   }
 
@@ -315,7 +306,6 @@ export class Indexes {
   #forget(index: SearchIndex): void {
     this.#busy.delete(index);
     this.#unbuilt.delete(index);
-    this.#memory.rebuilds.delete(index);
     this.#unloaded.delete(index);
     this.#memory.trials.delete(index);
     this.#reviewAt = -Infinity;

@@ -134,8 +134,11 @@ export class SearchIndex {
   compactIfDue(garbageMin: number, roomBytes: number): void {
     const { isFilled, liveWeight, totalWeight } = this.contents;
     const isDue = isFilled && totalWeight - liveWeight >= Math.max(liveWeight, garbageMin);
-    if (!isDue || this.#compaction !== undefined || this.liveBytes >= roomBytes) return;
-    if (this.contents.backlog > INHERITED_MARKS_MAX) return;
+    if (isDue && this.liveBytes < roomBytes) this.beginCompaction();
+  }
+
+  beginCompaction(): void {
+    if (this.#compaction !== undefined || this.contents.backlog > INHERITED_MARKS_MAX) return;
     const next = new Contents(this.definition, this.#pool);
     for (const name of this.contents.staleNames()) next.mark(name, true);
     this.#compaction = { next, ids: keyIdsOf(this.contents) };

@@ -129,6 +129,7 @@ describe('indexes with too little memory', () => {
       slave.write(create('next', 'e:'));
       slave.turn();
       slave.say(...meanwhile, 'FT.SEARCH next * LIMIT 0 0');
+      passRounds(slave, 1);
       return slave.say(COUNT, 'FT.SEARCH next * LIMIT 0 0').join();
     }
 
@@ -261,7 +262,7 @@ describe('indexes with too little memory', () => {
     expect(slave.say('MULTI', write, 'FT.SEARCH old * LIMIT 0 0', 'EXEC')[3]).to.equal('*2 :0 *1 :7');
   });
 
-  it('rebuild a busy older one only once for each attempt of a busy newer one', () => {
+  it('do not rebuild a busy older one for the attempts of a busy newer one', () => {
     const crowd = new CrowdedSlave();
     const { slave } = crowd;
     const builds = new Set();
@@ -279,7 +280,7 @@ describe('indexes with too little memory', () => {
         for (let n = 0; n < 31; n += 1) slave.write(`HSET new:${n} n ${turn} t ${VALUE.slice(0, 34_000)}`);
       slave.turn();
     }
-    expect(builds.size).to.be.within(1, newer.shortage.failures);
+    expect(builds.size).to.equal(0);
     expect(crowd.loaded).to.deep.equal(['old']);
   });
 
