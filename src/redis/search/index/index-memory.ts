@@ -44,6 +44,9 @@ const pauseMsAfter = (roundMs: number): number => Math.min(Math.max(20 * roundMs
 
 const garbageOf = ({ bytes, liveBytes }: SearchIndex): number => bytes - liveBytes;
 
+const isMostlyGarbage = ({ contents }: SearchIndex): boolean =>
+  contents.totalWeight >= 2 * contents.liveWeight;
+
 const isWasteful = (index: SearchIndex): boolean =>
   index.isEstablished &&
   index.reclaimableBytes > GARBAGE_SHARE_MIN.possible * index.bytes &&
@@ -112,14 +115,26 @@ export class IndexMemory {
     return isFull ? this.#wasteful : [];
   }
 
-  /** The indexes to compact early, to make room for unloaded ones. Their live sizes are estimates, so each gets double. */
+  /**
+   * The indexes to compact early, to make room for unloaded ones. Live sizes are estimates, so an index needs twice that
+   * room, unless it is mostly garbage.
+   */
   *dueCompactions(): Iterable<SearchIndex> {
     let room = this.freeBytes;
     for (const index of this.#wasteful) {
-      if (2 * index.liveBytes > room) continue;
-      room -= 2 * index.liveBytes;
+      const needed = (isMostlyGarbage(index) ? 1 : 2) * index.liveBytes;
+      if (needed > room) continue;
+      room -= needed;
       yield index;
     }
+  }
+
+  /** The indexes that are mostly garbage, but have no room for a compaction even without any builds. */
+  uncompactable(): readonly SearchIndex[] {
+    const room = this.#loaded
+      .filter(({ isEstablished }) => isEstablished)
+      .reduce((left, { contents }) => left - contents.memory.bytes, this.#bytesMax);
+    return this.#wasteful.filter((index) => isMostlyGarbage(index) && index.liveBytes > room);
   }
 
   /** The indexes that do not fit beside the older ones, and the trials for which no memory is free. */

@@ -67,6 +67,10 @@ const REVIEW_MS = 1_000;
  */
 const OVERDRAFT_SHARE = 1 / 8;
 
+/** The backlog of a build is paced too. Steady writes could otherwise keep the index from being established. */
+const isPaced = (index: SearchIndex): boolean =>
+  index.isAwaited || !index.isEstablished || index.contents.backlog > BACKLOG_MAX;
+
 function checkLoaded({ unloaded }: SearchIndex): void {
   if (unloaded !== undefined) throw unloaded;
 }
@@ -180,6 +184,7 @@ export class Indexes {
     this.#makeRoom();
     if (this.#unloaded.size === 0) return this.#memory.endTrials();
     if (nowMs < this.#reviewAt) return;
+    for (const index of this.#memory.uncompactable()) this.#reset(index, undefined);
     for (const index of this.#memory.dueCompactions()) {
       index.beginCompaction();
       this.#busy.add(index);
@@ -193,7 +198,7 @@ export class Indexes {
   }
 
   #workOn(index: SearchIndex, isDone: () => boolean, isLate: () => boolean, pacedUntil: number): void {
-    let owed = this.#isPaced(index) ? Math.min(index.newMarks, PACED_MARKS_MAX) : 0;
+    let owed = isPaced(index) ? Math.min(index.newMarks, PACED_MARKS_MAX) : 0;
     const finishesKeys = owed > 0;
     index.newMarks = 0;
     // `owed` counts the keys marked stale since the last call. Index one key more, so that the backlog shrinks.
@@ -207,12 +212,6 @@ export class Indexes {
     this.#check(index);
     if (index.isCurrent) this.#establish(index);
     index.compactIfDue(this.#source.garbageMin, this.#memory.freeBytes);
-  }
-
-  /** When memory is short, the backlog of a build is paced too. Steady writes could otherwise keep it from ending. */
-  #isPaced(index: SearchIndex): boolean {
-    const isMemoryShort = index.shortage !== undefined || this.#memory.freeBytes < this.#source.bytesMax / 2;
-    return index.isAwaited || (isMemoryShort && !index.isEstablished) || index.contents.backlog > BACKLOG_MAX;
   }
 
   #establish(index: SearchIndex): void {

@@ -132,8 +132,8 @@ export class SearchIndex {
   }
 
   compactIfDue(garbageMin: number, roomBytes: number): void {
-    const { isFilled, liveWeight, totalWeight } = this.contents;
-    const isDue = isFilled && totalWeight - liveWeight >= Math.max(liveWeight, garbageMin);
+    const { liveWeight, totalWeight } = this.contents;
+    const isDue = this.isEstablished && totalWeight - liveWeight >= Math.max(liveWeight, garbageMin);
     if (isDue && this.liveBytes < roomBytes) this.beginCompaction();
   }
 

@@ -296,6 +296,13 @@ describe('indexes with too little memory', () => {
     expect(builds.size).to.equal(1 + 3);
   });
 
+  it('rebuild one that is mostly garbage and has no room for a compaction, to load another', () => {
+    const crowd = new CrowdedSlave({ first: 3, old: 7, new: 3 });
+    crowd.resize('old', 3);
+    passRounds(crowd.slave, 1);
+    expect(crowd.changes).to.deep.equal(['-new', '+new']);
+  });
+
   it('rebuild one within a transaction that finds it overflowing', () => {
     const { slave } = new CrowdedSlave({ old: 7 });
     slave.write(`HSET old:0 t ${VALUE.toUpperCase()}`);
