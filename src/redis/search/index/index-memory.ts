@@ -171,7 +171,8 @@ export class IndexMemory {
     this.#nextRoundAt ??= nowMs + pauseMsAfter(lastMs);
     if (nowMs < this.#nextRoundAt) return [];
     this.#nextRoundAt = undefined;
-    const unloaded = this.#byAge.filter((index) => index.unloaded !== undefined);
+    // An index with an internal error is built again only when its failures expire.
+    const unloaded = this.#byAge.filter((index) => index.unloaded === this.pool.refusal);
     this.#roundBeganAt = nowMs;
     this.#rotation += unloaded.length % TRIALS_MAX === 0 ? 1 : TRIALS_MAX;
     const first = this.#rotation % Math.max(1, unloaded.length);

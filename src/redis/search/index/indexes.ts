@@ -279,7 +279,7 @@ export class Indexes {
   #shrink(index: SearchIndex): void {
     if (index.isEstablished) return this.#reset(index, undefined);
     if (index.shortage === undefined) this.#source.onLoadChange?.(index.definition.name, false);
-    this.#unload(index, index.unloaded ?? OVER_LIMIT);
+    this.#unload(index, OVER_LIMIT);
   }
 
   #unload(index: SearchIndex, refusal: Refusal): void {
