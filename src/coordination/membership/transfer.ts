@@ -24,14 +24,15 @@ const BEGIN_TIMEOUT_MS = 10_000;
 
 const ONLY = partition(0);
 
-export function orderTransfer(state: State): Refusal {
+/** Without `wanted`, the first fit follower becomes the owner. */
+export function orderTransfer(state: State, wanted?: SlaveId): Refusal {
   if (settingsOf(state).partitions > 1)
     return 'a cluster with several partitions has no single master to move';
   const { transfer, now } = state;
   if (successorOf(state) !== undefined || (transfer !== undefined && now < after(transfer.at, GAP_MS)))
     return IN_PROGRESS;
   const [from, ...followers] = membersOf(state);
-  const to = followers.find((slave) => isFit(state, slave));
+  const to = wanted ?? followers.find((slave) => isFit(state, slave));
   if (from === undefined || to === undefined) return NO_FOLLOWER;
   state.transfer = { from, to, at: now, isOver: false };
   // Force the target placement to be recomputed.
@@ -61,7 +62,7 @@ function successorOf(state: State): SlaveId | undefined {
 const membersOf = (state: State): readonly SlaveId[] =>
   configurationAt(state, ONLY).members.map(({ slave }) => slave);
 
-function isFit(state: State, slave: SlaveId): boolean {
+export function isFit(state: State, slave: SlaveId): boolean {
   const record = state.view.slaves.get(slave);
   return record?.stage === 'alive' && record.sick === undefined && !state.stopping.has(slave);
 }

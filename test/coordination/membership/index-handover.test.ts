@@ -1,0 +1,58 @@
+import { expect } from 'chai';
+
+import { NO_WRITES } from '../../../src/common/message/trace.ts';
+import { obey, running } from '../../support/fakes/coordinator-bench.ts';
+import { summaryOf } from '../../support/fakes/index-summaries.ts';
+import { SETTINGS } from '../../support/fakes/slave-bench.ts';
+
+const COUNTS = {
+  ownKeys: 0,
+  previousKeys: 0,
+  ownPartitions: 0,
+  previousPartitions: 0,
+  commands: 0,
+  copiedBytes: 0,
+};
+
+function cluster() {
+  const bench = running('abc', { settings: { ...SETTINGS, partitions: 1, replicas: 3 } });
+  const names = [...bench.members];
+  /** Reports the state of one index at each of the first members, and returns the owner's place among them. */
+  const ownerAfter = (...states): number => {
+    states.forEach((state, at) => {
+      const indexes = summaryOf({ name: 'i', state });
+      bench.says(names[at], {
+        kind: 'report',
+        isLowOnSpace: false,
+        writeTimes: NO_WRITES,
+        ...COUNTS,
+        indexes,
+      });
+    });
+    obey(bench, 3_000);
+    return names.indexOf(bench.members[0]);
+  };
+  return { bench, names, ownerAfter };
+}
+
+describe('an owner without room for a search index', () => {
+  it('hands over after a failover to the follower that has it', () => {
+    const { bench, names, ownerAfter } = cluster();
+    expect(ownerAfter('ready', 'over-limit', 'ready')).to.equal(0);
+    bench.kill(names[0]);
+    expect(ownerAfter()).to.equal(2);
+  });
+
+  it('waits for the builds of a start', () => {
+    const { ownerAfter } = cluster();
+    expect(ownerAfter('building', 'building', 'building')).to.equal(0);
+    expect(ownerAfter('over-limit', 'over-limit', 'building')).to.equal(0);
+    expect(ownerAfter('over-limit', 'over-limit', 'ready')).to.equal(2);
+  });
+
+  it('stays if it is only the first to unload a growing index', () => {
+    const { ownerAfter } = cluster();
+    ownerAfter('ready', 'ready', 'ready');
+    expect(ownerAfter('over-limit', 'ready', 'ready')).to.equal(0);
+  });
+});
