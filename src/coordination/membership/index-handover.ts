@@ -1,43 +1,42 @@
 /**
- * A failover chooses the owner by its data alone. If that member has no room for a search index that a follower has
- * loaded, it then hands over to the follower (protocol, Q7).
- *
- * Each owner is checked only once. Members unload a growing index at slightly different times, and following that would
- * keep moving the owner.
+ * A failover chooses the owner by its data alone. An owner that has no room for a search index hands over to a follower
+ * that has loaded it, and all of the owner's other indexes (protocol, Q7).
  */
-import { partition, type SlaveId } from '../../common/ids.ts';
-import { type IndexSummary, unloadedNamesIn } from '../../common/message/index-summary.ts';
+import type { SlaveId } from '../../common/ids.ts';
+import { unloadedNamesIn } from '../../common/message/index-summary.ts';
 import { settingsOf, type State } from '../state.ts';
 import { isFit, orderTransfer } from './transfer.ts';
 
-const ONLY = partition(0);
+/**
+ * How long a follower must be the better one, since members unload a growing index at slightly different times. The
+ * time doubles with each handover, or an index that barely fits would keep moving the owner.
+ */
+const HOLD_MS = { first: 2_000, most: 300_000 };
 
-export function checkOwnersIndexes(state: State): void {
-  if (settingsOf(state).partitions > 1 || state.closed.has(ONLY)) return;
-  const [owner, ...followers] = state.view.configurations[ONLY]?.members.map(({ slave }) => slave) ?? [];
-  const session = owner && state.sessions.get(owner);
-  if (session?.report === undefined || session.nonce === state.checkedOwnerNonce) return;
-  const fit = followers.filter((slave) => isFit(state, slave));
-  if (handOverIfLacking(state, session.report.indexes, fit)) state.checkedOwnerNonce = session.nonce;
+/** After so long without a handover, the hold starts from its first value again. */
+const CALM_MS = 2 * HOLD_MS.most;
+
+export function handOverForIndexes(state: State): void {
+  const { now, lastIndexHandover: last } = state;
+  const better = betterOwnerOf(state);
+  state.betterOwnerSince = better === undefined ? undefined : (state.betterOwnerSince ?? now);
+  if (state.betterOwnerSince === undefined) return;
+  const isCalm = last === undefined || now - last.at > CALM_MS;
+  const holdMs = isCalm ? HOLD_MS.first : Math.min(2 * last.holdMs, HOLD_MS.most);
+  if (now - state.betterOwnerSince < holdMs || orderTransfer(state, better) !== undefined) return;
+  state.lastIndexHandover = { at: now, holdMs };
+  state.betterOwnerSince = undefined;
 }
 
-/** Returns false if the decision must wait for a build, a report or another transfer. */
-function handOverIfLacking(
-  state: State,
-  own: IndexSummary | undefined,
-  followers: readonly SlaveId[],
-): boolean {
-  const lacking = unloadedNamesIn(own).names;
-  if (lacking.length === 0) return own === undefined || isBuilt(own);
+function betterOwnerOf(state: State): SlaveId | undefined {
+  const [owner, ...followers] = state.view.configurations[0]?.members.map(({ slave }) => slave) ?? [];
+  // No transfer begins while a replica is being copied.
+  if (owner === undefined || settingsOf(state).partitions > 1 || state.intentions.size > 0) return undefined;
   const indexesAt = (slave: SlaveId) => state.sessions.get(slave)?.report?.indexes;
-  const built = followers.filter((slave) => isBuilt(indexesAt(slave)));
-  const better = built.find((slave) => {
+  const lacking = unloadedNamesIn(indexesAt(owner)).names;
+  return followers.find((slave) => {
+    if (!isFit(state, slave) || indexesAt(slave)?.counts.building !== 0) return false;
     const { names } = unloadedNamesIn(indexesAt(slave));
     return names.length < lacking.length && names.every((name) => lacking.includes(name));
   });
-  return better === undefined
-    ? isBuilt(own) && built.length === followers.length
-    : orderTransfer(state, better) === undefined;
 }
-
-const isBuilt = (summary: IndexSummary | undefined): boolean => summary?.counts.building === 0;

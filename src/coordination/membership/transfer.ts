@@ -9,7 +9,7 @@
 import { partition, type SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
 import type { Placement } from '../placement/placement.ts';
-import { configurationAt, settingsOf, type State } from '../state.ts';
+import { configurationAt, isAlive, settingsOf, type State } from '../state.ts';
 import type { Refusal } from './order.ts';
 
 /** Errors that start with Redis Sentinel's error codes. */
@@ -40,11 +40,15 @@ export function orderTransfer(state: State, wanted?: SlaveId): Refusal {
   return undefined;
 }
 
-/** The target placement, with the requested new owner first. */
+/**
+ * The target placement, with the requested new owner first. The planner would wait for a dead slave that is expected
+ * back, so the transfer leaves that out, and keeps all live members.
+ */
 export function withTransfer(state: State, target: Placement): Placement {
   const to = successorOf(state);
   const wanted = target[ONLY] ?? [];
-  if (to !== undefined && wanted.includes(to)) return [[to, ...wanted.filter((slave) => slave !== to)]];
+  if (to !== undefined && wanted.includes(to))
+    return [[...new Set([to, ...wanted, ...membersOf(state)])].filter((slave) => isAlive(state, slave))];
   if (state.transfer !== undefined) state.transfer.isOver = true;
   return target;
 }

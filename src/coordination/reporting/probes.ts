@@ -89,7 +89,7 @@ export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): P
     whyUnsettled(state) ??
     whyNeeded(state, contacts, machines.map(domainOf)) ??
     whyIndexing(state) ??
-    whyOnlyOwnerSearches(state);
+    whyOnlyOwnerSearches(state, own);
   return why && phrase`${why}${downPhrase(state, contacts)}`;
 }
 
@@ -243,10 +243,12 @@ function whyIndexing(state: State): Phrase | undefined {
  * restart that raises --index-memory would stall before its last machine. Nor does it stall if the owner lacks an
  * index that the others have, since restarting the owner ends that difference.
  */
-function whyOnlyOwnerSearches(state: State): Phrase | undefined {
+function whyOnlyOwnerSearches(state: State, asking: Machine | undefined): Phrase | undefined {
   const [only] = state.view.configurations;
-  const owner = only?.members[0]?.slave;
-  if (only === undefined || owner === undefined) return undefined;
+  if (only?.members[0] === undefined) return undefined;
+  const owner = only.members[0].slave;
+  // The other machines must be free to restart with more memory.
+  if (asking?.slaves.includes(owner) === false) return undefined;
   const unloadedAt = (slave: SlaveId) => unloadedNamesIn(state.sessions.get(slave)?.report?.indexes);
   const others = holdersOf(state, only, 0)
     .filter((slave) => slave !== owner)

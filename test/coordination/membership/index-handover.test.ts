@@ -15,7 +15,8 @@ const COUNTS = {
 };
 
 function cluster() {
-  const bench = running('abc', { settings: { ...SETTINGS, partitions: 1, replicas: 3 } });
+  const policy = { rejoinGraceMs: 60_000, handBackGraceMs: 10_000 };
+  const bench = running('abc', { settings: { ...SETTINGS, partitions: 1, replicas: 3 }, policy });
   const names = [...bench.members];
   /** Reports the state of one index at each of the first members, and returns the owner's place among them. */
   const ownerAfter = (...states): number => {
@@ -29,7 +30,7 @@ function cluster() {
         indexes,
       });
     });
-    obey(bench, 3_000);
+    obey(bench, 3_500);
     return names.indexOf(bench.members[0]);
   };
   return { bench, names, ownerAfter };
@@ -50,9 +51,10 @@ describe('an owner without room for a search index', () => {
     expect(ownerAfter('over-limit', 'over-limit', 'ready')).to.equal(2);
   });
 
-  it('stays if it is only the first to unload a growing index', () => {
+  it('waits longer before each further handover', () => {
     const { ownerAfter } = cluster();
-    ownerAfter('ready', 'ready', 'ready');
-    expect(ownerAfter('over-limit', 'ready', 'ready')).to.equal(0);
+    expect(ownerAfter('over-limit', 'ready', 'ready')).to.equal(1);
+    expect(ownerAfter('ready', 'over-limit', 'over-limit')).to.equal(1);
+    expect(ownerAfter()).to.equal(0);
   });
 });

@@ -142,11 +142,12 @@ describe('whether it is safe to lose a machine', () => {
   it('is not so while only the master has room for a search index', () => {
     const { bench, owner, copy } = cluster();
     for (const name of 'abc') report(bench, name, { indexes: summaryOf({ name: 'i', state: 'over-limit' }) });
-    expect(safe(bench, {}, copy)).to.equal('ok');
+    expect(safe(bench, {}, owner)).to.equal('ok');
     report(bench, owner, { indexes: summaryOf({ name: 'i' }) });
-    expect(safe(bench, {}, copy)).to.equal(`search index "i" is loaded only at slave ${owner}`);
-    report(bench, owner, { indexes: summaryOf({ name: 'i' }, { name: 'j', state: 'over-limit' }) });
     expect(safe(bench, {}, copy)).to.equal('ok');
+    expect(safe(bench, {}, owner)).to.equal(`search index "i" is loaded only at slave ${owner}`);
+    report(bench, owner, { indexes: summaryOf({ name: 'i' }, { name: 'j', state: 'over-limit' }) });
+    expect(safe(bench, {}, owner)).to.equal('ok');
   });
 
   it('is not so after a quick restart of the master, until it serves again', () => {
