@@ -3,9 +3,10 @@
  * that has loaded it, and all of the owner's other indexes (protocol, Q7).
  */
 import type { SlaveId } from '../../common/ids.ts';
-import { unloadedNamesIn } from '../../common/message/index-summary.ts';
-import { settingsOf, type State } from '../state.ts';
-import { isFit, orderTransfer } from './transfer.ts';
+import { type IndexSummary, unloadedNamesIn } from '../../common/message/index-summary.ts';
+import { note, settingsOf, type State } from '../state.ts';
+import { isCopying, isFit, orderTransfer } from './transfer.ts';
+import { named, phrase } from '../../common/text/phrase.ts';
 
 /**
  * How long a follower must be the better one, since members unload a growing index at slightly different times. The
@@ -20,10 +21,11 @@ export function handOverForIndexes(state: State): void {
   const { now, lastIndexHandover: last } = state;
   const better = betterOwnerOf(state);
   state.betterOwnerSince = better === undefined ? undefined : (state.betterOwnerSince ?? now);
-  if (state.betterOwnerSince === undefined) return;
+  if (better === undefined || state.betterOwnerSince === undefined) return;
   const isCalm = last === undefined || now - last.at > CALM_MS;
   const holdMs = isCalm ? HOLD_MS.first : Math.min(2 * last.holdMs, HOLD_MS.most);
   if (now - state.betterOwnerSince < holdMs || orderTransfer(state, better) !== undefined) return;
+  note(state, 'ordered', phrase`${named(better)} is to take over, since it has more search indexes loaded`);
   state.lastIndexHandover = { at: now, holdMs };
   state.betterOwnerSince = undefined;
 }
@@ -31,12 +33,19 @@ export function handOverForIndexes(state: State): void {
 function betterOwnerOf(state: State): SlaveId | undefined {
   const [owner, ...followers] = state.view.configurations[0]?.members.map(({ slave }) => slave) ?? [];
   // No transfer begins while a replica is being copied.
-  if (owner === undefined || settingsOf(state).partitions > 1 || state.intentions.size > 0) return undefined;
-  const indexesAt = (slave: SlaveId) => state.sessions.get(slave)?.report?.indexes;
-  const lacking = unloadedNamesIn(indexesAt(owner)).names;
+  if (owner === undefined || settingsOf(state).partitions > 1 || isCopying(state)) return undefined;
+  const own = state.sessions.get(owner)?.report?.indexes;
   return followers.find((slave) => {
-    if (!isFit(state, slave) || indexesAt(slave)?.counts.building !== 0) return false;
-    const { names } = unloadedNamesIn(indexesAt(slave));
-    return names.length < lacking.length && names.every((name) => lacking.includes(name));
+    const { indexes, outOfSync = 0 } = state.sessions.get(slave)?.report ?? {};
+    return isFit(state, slave) && outOfSync === 0 && own && indexes && hasMoreLoaded(indexes, own);
   });
+}
+
+function hasMoreLoaded(follower: IndexSummary, owner: IndexSummary): boolean {
+  const { names } = unloadedNamesIn(follower);
+  const lacking = unloadedNamesIn(owner).names;
+  const { building, ready } = follower.counts;
+  // The counts alone would differ while FT.CREATE or FT.DROPINDEX has reached only one of the two reports.
+  const lacksFewer = names.length < lacking.length && names.every((name) => lacking.includes(name));
+  return lacksFewer && building === 0 && ready > owner.counts.ready + owner.counts.building;
 }

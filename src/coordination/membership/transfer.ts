@@ -7,7 +7,7 @@
  * stays, as when Redis Sentinel aborts a failover.
  */
 import { partition, type SlaveId } from '../../common/ids.ts';
-import { after } from '../../common/time.ts';
+import { after, FOREVER, type Instant } from '../../common/time.ts';
 import type { Placement } from '../placement/placement.ts';
 import { configurationAt, isAlive, settingsOf, type State } from '../state.ts';
 import type { Refusal } from './order.ts';
@@ -41,17 +41,26 @@ export function orderTransfer(state: State, wanted?: SlaveId): Refusal {
 }
 
 /**
- * The target placement, with the requested new owner first. The planner would wait for a dead slave that is expected
- * back, so the transfer leaves that out, and keeps all live members.
+ * The target placement, with the requested new owner first. The planner waits for every wanted slave that is missing. So
+ * the transfer wants just the live members, unless that would cancel a copy.
  */
 export function withTransfer(state: State, target: Placement): Placement {
   const to = successorOf(state);
   const wanted = target[ONLY] ?? [];
-  if (to !== undefined && wanted.includes(to))
-    return [[...new Set([to, ...wanted, ...membersOf(state)])].filter((slave) => isAlive(state, slave))];
+  if (to !== undefined && wanted.includes(to)) {
+    const slaves = isCopying(state) ? wanted : membersOf(state).filter((slave) => isAlive(state, slave));
+    return [[to, ...slaves.filter((slave) => slave !== to)]];
+  }
   if (state.transfer !== undefined) state.transfer.isOver = true;
   return target;
 }
+
+/** When the target must be computed again, to abandon a transfer that has not begun. */
+export const transferDeadlineOf = ({ transfer }: State): Instant =>
+  transfer === undefined || transfer.isOver ? FOREVER : after(transfer.at, BEGIN_TIMEOUT_MS);
+
+export const isCopying = ({ intentions, membersRequests }: State): boolean =>
+  intentions.get(ONLY)?.kind === 'grow' || membersRequests.get(ONLY)?.membersRequest.comes !== undefined;
 
 /** The owner-to-be; undefined if no transfer is under way. */
 function successorOf(state: State): SlaveId | undefined {

@@ -16,7 +16,7 @@ import { isFounded } from '../../common/view.ts';
 import { bent, endGraces, isAwaitedBack, nextEnd } from '../membership/grace.ts';
 import { isOnTrial } from '../membership/newcomers.ts';
 import { withoutStopping } from '../membership/stepping-down.ts';
-import { withTransfer } from '../membership/transfer.ts';
+import { transferDeadlineOf, withTransfer } from '../membership/transfer.ts';
 import { type Placement, placementOf } from '../placement/placement.ts';
 import { updatedRing } from '../placement/ring.ts';
 import { singlePlacementOf } from '../placement/single-partition.ts';
@@ -25,6 +25,7 @@ import { configurationAt, isAlive, type RingLayout, settingsOf, type State } fro
 import { avoidedIn, soundFirst } from '../health/avoidance.ts';
 import { isAnyShort } from '../membership/members-min.ts';
 import { isAwaited } from './fencing.ts';
+import { sooner } from '../../common/time.ts';
 
 /** Computes the target again when something that it depends on has changed. */
 export function retarget(state: State): void {
@@ -41,7 +42,7 @@ export function retarget(state: State): void {
     ? withTransfer(state, placeSingle(state, slaves))
     : bent(grace, state.placement, view.configurations, now);
   state.target = withoutStopping(state, soundFirst(view, wanted));
-  state.graceEnd = nextEnd(grace, now);
+  state.graceEnd = sooner(nextEnd(grace, now), transferDeadlineOf(state));
   if (isGraceOver) state.mustPlan = true;
 }
 

@@ -23,6 +23,25 @@ describe('an order to move the master', () => {
     expect([bench.members, bench.state.health]).to.deep.equal([`${next}${owner}${last}`, 'healthy']);
   });
 
+  it('does not wait for a dead member that is expected back', () => {
+    const bench = running('abc', { settings, policy: { rejoinGraceMs: 60_000, handBackGraceMs: 10_000 } });
+    const [owner, next, last] = bench.members;
+    bench.kill(last);
+    obey(bench, 2_000);
+    order(bench);
+    obey(bench, 2_000);
+    expect(bench.members).to.equal(`${next}${owner}`);
+  });
+
+  it('is abandoned if the owner does not hand over in time', () => {
+    const bench = running('abc', { settings: { ...settings, replication: 'raft' } });
+    const [owner, next] = bench.members;
+    order(bench);
+    expect(bench.state.target[0][0]).to.equal(next);
+    obey(bench, 11_000);
+    expect(bench.state.target[0][0]).to.equal(owner);
+  });
+
   it('is refused while one is under way, and taken again afterwards', () => {
     const bench = running('abc', { settings });
     const before = bench.members;
