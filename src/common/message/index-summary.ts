@@ -52,13 +52,6 @@ export function indexSummaryOf(reports: readonly IndexReport[]): IndexSummary {
   };
 }
 
-/** The names of the unloaded indexes that a summary lists, and whether there are no others. */
-export function unloadedNamesIn(summary = indexSummaryOf([])): { names: readonly string[]; areAll: boolean } {
-  const { listed, counts } = summary;
-  const count = counts.failed + counts['over-limit'];
-  return { names: listed.slice(0, count).map(({ name }) => name), areAll: count <= listed.length };
-}
-
 const byUrgency = (a: IndexReport, b: IndexReport): number =>
   INDEX_STATES.indexOf(a.state) - INDEX_STATES.indexOf(b.state) ||
   Math.sign(b.failures) - Math.sign(a.failures) ||

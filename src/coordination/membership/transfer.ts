@@ -11,6 +11,7 @@ import { after, FOREVER, type Instant } from '../../common/time.ts';
 import type { Placement } from '../placement/placement.ts';
 import { configurationAt, isAlive, settingsOf, type State } from '../state.ts';
 import type { Refusal } from './order.ts';
+import { inOrderOfSuccession } from './succession.ts';
 
 /** Errors that start with Redis Sentinel's error codes. */
 export const IN_PROGRESS = 'INPROG Failover already in progress';
@@ -24,15 +25,14 @@ const BEGIN_TIMEOUT_MS = 10_000;
 
 const ONLY = partition(0);
 
-/** Without `wanted`, the first fit follower becomes the owner. */
-export function orderTransfer(state: State, wanted?: SlaveId): Refusal {
+export function orderTransfer(state: State): Refusal {
   if (settingsOf(state).partitions > 1)
     return 'a cluster with several partitions has no single master to move';
   const { transfer, now } = state;
   if (successorOf(state) !== undefined || (transfer !== undefined && now < after(transfer.at, GAP_MS)))
     return IN_PROGRESS;
-  const [from, ...followers] = membersOf(state);
-  const to = wanted ?? followers.find((slave) => isFit(state, slave));
+  const [from, ...followers] = inOrderOfSuccession(state, membersOf(state));
+  const to = followers.find((slave) => isFit(state, slave));
   if (from === undefined || to === undefined) return NO_FOLLOWER;
   state.transfer = { from, to, at: now, isOver: false };
   // Force the target placement to be recomputed.
@@ -59,7 +59,7 @@ export function withTransfer(state: State, target: Placement): Placement {
 export const transferDeadlineOf = ({ transfer }: State): Instant =>
   transfer === undefined || transfer.isOver ? FOREVER : after(transfer.at, BEGIN_TIMEOUT_MS);
 
-export const isCopying = ({ intentions, membersRequests }: State): boolean =>
+const isCopying = ({ intentions, membersRequests }: State): boolean =>
   intentions.get(ONLY)?.kind === 'grow' || membersRequests.get(ONLY)?.membersRequest.comes !== undefined;
 
 /** The owner-to-be; undefined if no transfer is under way. */
@@ -75,7 +75,7 @@ function successorOf(state: State): SlaveId | undefined {
 const membersOf = (state: State): readonly SlaveId[] =>
   configurationAt(state, ONLY).members.map(({ slave }) => slave);
 
-export function isFit(state: State, slave: SlaveId): boolean {
+function isFit(state: State, slave: SlaveId): boolean {
   const record = state.view.slaves.get(slave);
   return record?.stage === 'alive' && record.sick === undefined && !state.stopping.has(slave);
 }

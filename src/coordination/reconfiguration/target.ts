@@ -26,6 +26,7 @@ import { avoidedIn, soundFirst } from '../health/avoidance.ts';
 import { isAnyShort } from '../membership/members-min.ts';
 import { isAwaited } from './fencing.ts';
 import { sooner } from '../../common/time.ts';
+import { inOrderOfSuccession } from '../membership/succession.ts';
 
 /** Computes the target again when something that it depends on has changed. */
 export function retarget(state: State): void {
@@ -94,7 +95,14 @@ function placeSingle(state: State, slaves: readonly SlaveId[]): Placement {
     .map(({ slave }) => slave);
   const dead = new Set(slaves.filter((slave) => !isAlive(state, slave)));
   const ring = placement[ONLY] ?? [];
-  const wanted = singlePlacementOf({ slaves, dead, members, placed, ring, zones: layout.zones });
+  const wanted = singlePlacementOf({
+    slaves,
+    dead,
+    members: inOrderOfSuccession(state, members),
+    placed,
+    ring,
+    zones: layout.zones,
+  });
   state.placed = [...new Set([...wanted, ...placed.filter((slave) => dead.has(slave))])];
   return [wanted];
 }

@@ -42,7 +42,7 @@ import {
   ringText,
   variants,
 } from '../../common/text/phrase.ts';
-import { unloadedNamesIn } from '../../common/message/index-summary.ts';
+import { unloadedIndexesAt } from '../membership/succession.ts';
 
 /** The maximum number of down processes that are named. The rest are only counted. */
 const DOWN_SHOWN_MAX = 4;
@@ -89,7 +89,7 @@ export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): P
     whyUnsettled(state) ??
     whyNeeded(state, contacts, machines.map(domainOf)) ??
     whyIndexing(state) ??
-    whyOnlyOwnerSearches(state, own);
+    whyFollowerLacksIndex(state, own);
   return why && phrase`${why}${downPhrase(state, contacts)}`;
 }
 
@@ -239,26 +239,19 @@ function whyIndexing(state: State): Phrase | undefined {
 }
 
 /**
- * Names a search index that the owner has loaded, and no other member (Q8). One other member is enough, or a rolling
- * restart that raises --index-memory would stall before its last machine. Nor does it stall if the owner lacks an
- * index that the others have, since restarting the owner ends that difference.
+ * Names a follower that has more search indexes unloaded than the owner, since a failover may choose it (Q7). The
+ * machines of followers are not told, so that they can be restarted with more memory.
  */
-function whyOnlyOwnerSearches(state: State, asking: Machine | undefined): Phrase | undefined {
-  const [only] = state.view.configurations;
-  if (only?.members[0] === undefined) return undefined;
-  const owner = only.members[0].slave;
-  // The other machines must be free to restart with more memory.
-  if (asking?.slaves.includes(owner) === false) return undefined;
-  const unloadedAt = (slave: SlaveId) => unloadedNamesIn(state.sessions.get(slave)?.report?.indexes);
-  const others = holdersOf(state, only, 0)
-    .filter((slave) => slave !== owner)
-    .map(unloadedAt);
-  const own = unloadedAt(owner);
-  const othersLack = (name: string): boolean => others.every(({ names }) => names.includes(name));
-  const name = others[0]?.names.find((one) => !own.names.includes(one) && othersLack(one));
-  return name !== undefined && own.areAll && own.names.every(othersLack)
-    ? phrase`search index "${name}" is loaded only at ${namedSlave(owner)}`
-    : undefined;
+function whyFollowerLacksIndex(state: State, asking: Machine | undefined): Phrase | undefined {
+  const [owner, ...followers] = state.view.configurations
+    .slice(0, 1)
+    .flatMap((only) => holdersOf(state, only, 0));
+  const { slaves = [] } = asking ?? {};
+  if (owner === undefined || (slaves.length > 0 && !slaves.includes(owner))) return undefined;
+  const lacking = followers.find(
+    (slave) => unloadedIndexesAt(state, slave) > unloadedIndexesAt(state, owner),
+  );
+  return lacking && phrase`${namedSlave(lacking)} has fewer search indexes loaded than ${namedSlave(owner)}`;
 }
 
 /** What the cluster would lack if one of the failure domains were lost. */

@@ -136,18 +136,17 @@ describe('whether it is safe to lose a machine', () => {
     expect(safe(bench, {}, owner)).to.equal(`slave ${copy} is still building 1 search index`);
     expect(ready(bench, {}, copy)).to.equal('ok');
     report(bench, copy, { indexes: summaryOf({ state: 'over-limit' }) });
-    expect(safe(bench, {}, owner)).to.equal('ok');
+    expect(safe(bench, {}, copy)).to.equal('ok');
   });
 
-  it('is not so while only the master has room for a search index', () => {
+  it('is not so for the master while a follower has no room for one of its search indexes', () => {
     const { bench, owner, copy } = cluster();
-    for (const name of 'abc') report(bench, name, { indexes: summaryOf({ name: 'i', state: 'over-limit' }) });
+    for (const name of 'abc') report(bench, name, { indexes: summaryOf({ state: 'over-limit' }) });
     expect(safe(bench, {}, owner)).to.equal('ok');
-    report(bench, owner, { indexes: summaryOf({ name: 'i' }) });
-    expect(safe(bench, {}, copy)).to.equal('ok');
-    expect(safe(bench, {}, owner)).to.equal(`search index "i" is loaded only at slave ${owner}`);
-    report(bench, owner, { indexes: summaryOf({ name: 'i' }, { name: 'j', state: 'over-limit' }) });
-    expect(safe(bench, {}, owner)).to.equal('ok');
+    for (const name of 'abc'.replace(copy, '')) report(bench, name, { indexes: summaryOf({}) });
+    expect(safe(bench, {}, owner)).to.equal(
+      `slave ${copy} has fewer search indexes loaded than slave ${owner}`,
+    );
   });
 
   it('is not so after a quick restart of the master, until it serves again', () => {

@@ -36,25 +36,18 @@ function cluster() {
   return { bench, names, ownerAfter };
 }
 
-describe('an owner without room for a search index', () => {
-  it('hands over after a failover to the follower that has it', () => {
+describe('a follower that has a search index loaded', () => {
+  it('is preferred in a failover', () => {
     const { bench, names, ownerAfter } = cluster();
     expect(ownerAfter('ready', 'over-limit', 'ready')).to.equal(0);
     bench.kill(names[0]);
     expect(ownerAfter()).to.equal(2);
   });
 
-  it('waits for the builds of a start', () => {
-    const { ownerAfter } = cluster();
-    expect(ownerAfter('building', 'building', 'building')).to.equal(0);
-    expect(ownerAfter('over-limit', 'over-limit', 'building')).to.equal(0);
-    expect(ownerAfter('over-limit', 'over-limit', 'ready')).to.equal(2);
-  });
-
-  it('waits longer before each further handover', () => {
-    const { ownerAfter } = cluster();
-    expect(ownerAfter('over-limit', 'ready', 'ready')).to.equal(1);
-    expect(ownerAfter('ready', 'over-limit', 'over-limit')).to.equal(1);
-    expect(ownerAfter()).to.equal(0);
+  it('replaces an owner without it only by order', () => {
+    const { bench, ownerAfter } = cluster();
+    expect(ownerAfter('over-limit', 'over-limit', 'ready')).to.equal(0);
+    bench.feed({ kind: 'order', request: 1, order: { kind: 'transfer' } });
+    expect(ownerAfter()).to.equal(2);
   });
 });
