@@ -2,19 +2,11 @@
 import type { SlaveId } from '../../common/ids.ts';
 import type { State } from '../state.ts';
 
-/** The number of search indexes that a slave has reported as unloaded. */
-export function unloadedIndexesAt({ sessions }: State, slave: SlaveId): number {
-  const counts = sessions.get(slave)?.report?.indexes?.counts;
-  return counts === undefined ? 0 : counts.failed + counts['over-limit'];
-}
-
 /**
- * The members with the owner first, and then the followers that have reported the fewest unloaded search indexes. An
+ * The members with the owner first, and then the followers that have reported the most search indexes as ready. An
  * owner is never moved for its indexes, since a transfer stalls all writes.
  */
 export function inOrderOfSuccession(state: State, members: readonly SlaveId[]): readonly SlaveId[] {
-  return [
-    ...members.slice(0, 1),
-    ...members.slice(1).sort((a, b) => unloadedIndexesAt(state, a) - unloadedIndexesAt(state, b)),
-  ];
+  const readyAt = (slave: SlaveId): number => state.sessions.get(slave)?.report?.indexes?.counts.ready ?? 0;
+  return [...members.slice(0, 1), ...members.slice(1).sort((a, b) => readyAt(b) - readyAt(a))];
 }

@@ -42,7 +42,6 @@ import {
   ringText,
   variants,
 } from '../../common/text/phrase.ts';
-import { unloadedIndexesAt } from '../membership/succession.ts';
 
 /** The maximum number of down processes that are named. The rest are only counted. */
 const DOWN_SHOWN_MAX = 4;
@@ -246,12 +245,16 @@ function whyFollowerLacksIndex(state: State, asking: Machine | undefined): Phras
   const [owner, ...followers] = state.view.configurations
     .slice(0, 1)
     .flatMap((only) => holdersOf(state, only, 0));
-  const { slaves = [] } = asking ?? {};
-  if (owner === undefined || (slaves.length > 0 && !slaves.includes(owner))) return undefined;
+  if (owner === undefined || asking?.slaves.includes(owner) === false) return undefined;
   const lacking = followers.find(
     (slave) => unloadedIndexesAt(state, slave) > unloadedIndexesAt(state, owner),
   );
   return lacking && phrase`${namedSlave(lacking)} has fewer search indexes loaded than ${namedSlave(owner)}`;
+}
+
+function unloadedIndexesAt({ sessions }: State, slave: SlaveId): number {
+  const counts = sessions.get(slave)?.report?.indexes?.counts;
+  return counts === undefined ? 0 : counts.failed + counts['over-limit'];
 }
 
 /** What the cluster would lack if one of the failure domains were lost. */

@@ -37,12 +37,13 @@ function cluster() {
 }
 
 describe('a follower that has a search index loaded', () => {
-  it('is preferred in a failover', () => {
-    const { bench, names, ownerAfter } = cluster();
-    expect(ownerAfter('ready', 'over-limit', 'ready')).to.equal(0);
-    bench.kill(names[0]);
-    expect(ownerAfter()).to.equal(2);
-  });
+  for (const other of ['over-limit', 'building'])
+    it(`is preferred in a failover to one where it is ${other}`, () => {
+      const { bench, names, ownerAfter } = cluster();
+      expect(ownerAfter('ready', other, 'ready')).to.equal(0);
+      bench.kill(names[0]);
+      expect(ownerAfter()).to.equal(2);
+    });
 
   it('replaces an owner without it only by order', () => {
     const { bench, ownerAfter } = cluster();
