@@ -245,7 +245,8 @@ function whyFollowerLacksIndex(state: State, asking: Machine | undefined): Phras
   const [owner, ...followers] = state.view.configurations
     .slice(0, 1)
     .flatMap((only) => holdersOf(state, only, 0));
-  if (owner === undefined || asking?.slaves.includes(owner) === false) return undefined;
+  const { slaves = [] } = asking ?? {};
+  if (owner === undefined || (slaves.length > 0 && !slaves.includes(owner))) return undefined;
   const lacking = followers.find(
     (slave) => unloadedIndexesAt(state, slave) > unloadedIndexesAt(state, owner),
   );

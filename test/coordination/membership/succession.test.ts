@@ -41,6 +41,8 @@ describe('a follower that has a search index loaded', () => {
     it(`is preferred in a failover to one where it is ${other}`, () => {
       const { bench, names, ownerAfter } = cluster();
       expect(ownerAfter('ready', other, 'ready')).to.equal(0);
+      // An owner that is cut off is replaced by the target as it stands.
+      expect(bench.state.target[0][1]).to.equal(names[2]);
       bench.kill(names[0]);
       expect(ownerAfter()).to.equal(2);
     });
