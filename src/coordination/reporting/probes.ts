@@ -221,10 +221,10 @@ function whyUnsettled(state: State): Phrase | undefined {
 
 /**
  * Names a member whose search indexes are not ready: continuing a rolling restart could leave no member that can search
- * (Q7). Only a single-partition cluster has indexes.
+ * (Q7).
  */
 function whyIndexing(state: State): Phrase | undefined {
-  const members = state.view.configurations.slice(0, 1).flatMap((only) => holdersOf(state, only, 0));
+  const members = indexingMembersOf(state);
   const indexesAt = (slave: SlaveId) => state.sessions.get(slave)?.report?.indexes;
   if (members.every((slave) => indexesAt(slave) === undefined)) return undefined;
   return firstOf(members, (slave) => {
@@ -242,9 +242,7 @@ function whyIndexing(state: State): Phrase | undefined {
  * machines of followers are not told, so that they can be restarted with more memory.
  */
 function whyFollowerLacksIndex(state: State, asking: Machine | undefined): Phrase | undefined {
-  const [owner, ...followers] = state.view.configurations
-    .slice(0, 1)
-    .flatMap((only) => holdersOf(state, only, 0));
+  const [owner, ...followers] = indexingMembersOf(state);
   const { slaves = [] } = asking ?? {};
   if (owner === undefined || (slaves.length > 0 && !slaves.includes(owner))) return undefined;
   const lacking = followers.find(
@@ -252,6 +250,10 @@ function whyFollowerLacksIndex(state: State, asking: Machine | undefined): Phras
   );
   return lacking && phrase`${namedSlave(lacking)} has fewer search indexes loaded than ${namedSlave(owner)}`;
 }
+
+/** The members of the first partition, since only a single-partition cluster has search indexes. */
+const indexingMembersOf = (state: State): readonly SlaveId[] =>
+  state.view.configurations.slice(0, 1).flatMap((only) => holdersOf(state, only, 0));
 
 function unloadedIndexesAt({ sessions }: State, slave: SlaveId): number {
   const counts = sessions.get(slave)?.report?.indexes?.counts;

@@ -1,18 +1,9 @@
 import { expect } from 'chai';
 
-import { NO_WRITES } from '../../../src/common/message/trace.ts';
 import { obey, running } from '../../support/fakes/coordinator-bench.ts';
 import { summaryOf } from '../../support/fakes/index-summaries.ts';
 import { SETTINGS } from '../../support/fakes/slave-bench.ts';
-
-const COUNTS = {
-  ownKeys: 0,
-  previousKeys: 0,
-  ownPartitions: 0,
-  previousPartitions: 0,
-  commands: 0,
-  copiedBytes: 0,
-};
+import { report } from '../../support/fakes/slave-reports.ts';
 
 function cluster() {
   const policy = { rejoinGraceMs: 60_000, handBackGraceMs: 10_000 };
@@ -20,16 +11,7 @@ function cluster() {
   const names = [...bench.members];
   /** Reports the state of one index at each of the first members, and returns the owner's place among them. */
   const ownerAfter = (...states): number => {
-    states.forEach((state, at) => {
-      const indexes = summaryOf({ name: 'i', state });
-      bench.says(names[at], {
-        kind: 'report',
-        isLowOnSpace: false,
-        writeTimes: NO_WRITES,
-        ...COUNTS,
-        indexes,
-      });
-    });
+    states.forEach((state, at) => report(bench, names[at], { indexes: summaryOf({ name: 'i', state }) }));
     obey(bench, 3_500);
     return names.indexOf(bench.members[0]);
   };

@@ -2,8 +2,6 @@
 import { expect } from 'chai';
 
 import { slaveId, type StoreId } from '../../../src/common/ids.ts';
-import type { SlaveReport } from '../../../src/common/message/control.ts';
-import { NO_WRITES } from '../../../src/common/message/trace.ts';
 import type { ClusterSettings } from '../../../src/common/view.ts';
 import type { Contacts, ServerContact } from '../../../src/coordination/reporting/machines.ts';
 import { whyNotReady, whyNotSafe, whyNotZoneSafe } from '../../../src/coordination/reporting/probes.ts';
@@ -11,21 +9,10 @@ import { type CoordinatorBench, founded, obey } from '../../support/fakes/coordi
 import { summaryOf } from '../../support/fakes/index-summaries.ts';
 import { SETTINGS, storeOf } from '../../support/fakes/slave-bench.ts';
 import { ringText } from '../../../src/common/text/phrase.ts';
+import { report } from '../../support/fakes/slave-reports.ts';
 
 /** Of the coordination server of a machine. */
 const directoryOf = (name: string): StoreId => storeOf(name.toUpperCase());
-
-function report(bench: CoordinatorBench, name: string, more: Partial<SlaveReport> = {}): void {
-  const counts = {
-    ownKeys: 0,
-    previousKeys: 0,
-    ownPartitions: 0,
-    previousPartitions: 0,
-    commands: 0,
-    copiedBytes: 0,
-  };
-  bench.says(name, { kind: 'report', isLowOnSpace: false, writeTimes: NO_WRITES, ...counts, ...more });
-}
 
 function cluster(names = 'abc', settings: Partial<ClusterSettings> = {}) {
   const { bench, roles } = founded(names, { ...SETTINGS, partitions: 1, replicas: 3, ...settings });
