@@ -26,6 +26,7 @@ import { protocols } from './replication/protocols.ts';
 import { growOf, isFenced, isMember, isOpen, type Replica, whenDurable } from './replication/replica.ts';
 import { isPartition, replicaAt, replicasOf, type State } from './state.ts';
 import { noteView, reportHealth } from './health/probing.ts';
+import { type Drain, isAnswering } from './replication/drain.ts';
 
 export function onControl(state: State, message: ToSlave): void {
   // The cast is safe, because the handler was chosen by the message's kind.
@@ -249,6 +250,13 @@ const isAtRest = (replica: Replica): boolean =>
   replica.waiting.length === 0 &&
   growOf(replica)?.stage !== 'adopting';
 
+function isDraining(state: State, replica: Replica, drain: Drain): boolean {
+  if (!isAtRest(replica)) return true;
+  if (!isAnswering(drain, state.host.out.answers)) return false;
+  state.nextTick = state.host.now;
+  return true;
+}
+
 /** Fences the quiescing owners that have finished their writes in flight, or have run out of time. */
 export function endQuiesce(state: State): void {
   if (state.quiescing.size === 0) return;
@@ -256,7 +264,8 @@ export function endQuiesce(state: State): void {
   for (const replica of state.quiescing) {
     const { role, partition } = replica;
     const quiesce = role.kind === 'owner' ? role.quiesce : undefined;
-    if (quiesce !== undefined && !isAtRest(replica) && state.host.now < quiesce.until) continue;
+    if (quiesce !== undefined && state.host.now < quiesce.until && isDraining(state, replica, quiesce))
+      continue;
     state.quiescing.delete(replica);
     // Without `quiesce`, the replica was meanwhile fenced for another reason, and has already answered.
     if (quiesce !== undefined) addTo(ready, quiesce.number, partition);

@@ -208,6 +208,9 @@ describe('an owner that is to be handed over', () => {
     expect(fencedAs(a)).to.deep.equal([]);
     exchange([a, b]);
     expect(a.answers.get(underWay)).to.equal('OK');
+    expect([mayRead(a), a.state.nextTick], 'its last replies still have leases').to.deep.equal([true, a.now]);
+    a.tick();
+    a.persist();
     expect(fencedAs(a)).to.deep.equal([4]);
     expect(a.toldOf('fenced')[0]?.answers[0]?.end).to.deep.equal({ epoch: 3, seq: 1 });
     expect(a.picture).to.include({ fence: 4, phase: 'closed' });
@@ -229,6 +232,7 @@ describe('an owner that is to be handed over', () => {
     expect(tickets.map((ticket) => a.answers.get(ticket))).to.deep.equal([undefined, undefined]);
     expect(a.replica.log.end.seq).to.equal(1);
     exchange([a, b]);
+    a.tick();
     expect(tickets.map((ticket) => a.answers.get(ticket))).to.deep.equal(['TRYAGAIN', 'TRYAGAIN']);
     expect(a.replica.log.end.seq).to.equal(1);
   });
@@ -237,6 +241,7 @@ describe('an owner that is to be handed over', () => {
     const { a, b } = quiescing();
     expect(mayRead(a)).to.equal(true);
     exchange([a, b]);
+    a.tick();
     expect(mayRead(a)).to.equal(false);
   });
 

@@ -25,6 +25,7 @@ import type { Waiters } from '../serving/blocking/waiters.ts';
 import type { DumpedKeys } from '../../redis/migrate/dumped-keys.ts';
 import type { WatchedKeys } from '../serving/watched-keys.ts';
 import type { TableScrub } from '../tables/table-scrub.ts';
+import type { Drain } from './drain.ts';
 
 export type Role = Absent | Learner | Follower | Owner;
 
@@ -86,9 +87,9 @@ export interface Owner {
    * A pending handover under the epoch `number` (F7). The owner takes no new writes, and is fenced when those in flight
    * are done.
    */
-  quiesce: { readonly number: Epoch; readonly until: Instant } | undefined;
+  quiesce: (Drain & { readonly number: Epoch }) | undefined;
   /** The target of a leadership transfer, which happens once no writes are in flight (`raft/members.ts`). */
-  heir: { readonly slave: SlaveId; readonly until: Instant } | undefined;
+  heir: (Drain & { readonly slave: SlaveId }) | undefined;
   /** The epoch of this owner's last election, and the log position and time at which that epoch began (N6). */
   elected?: { readonly epoch: Epoch; readonly opening: Opening };
   /** Whether requests are waiting because too many log bytes are unacknowledged. */

@@ -6,6 +6,7 @@ import { LIMITS } from '../../../src/slave/limits.ts';
 import type { Answer } from '../../judge/history.ts';
 import { OneRedis, type Talker } from '../../simulation/one-redis.ts';
 import type { SlaveProcess } from '../../simulation/slave.ts';
+import { type Replication, REPLICATIONS } from '../../../src/common/replication.ts';
 
 const LONG = 'x'.repeat(2_000);
 
@@ -18,8 +19,8 @@ describe('commands at a gateway in a slave', () => {
   let heir: SlaveProcess;
   let other: SlaveProcess;
 
-  function begin(seed = 1): void {
-    redis = new OneRedis(seed);
+  function begin(seed = 1, replication?: Replication): void {
+    redis = new OneRedis(seed, replication);
     [owner, heir, other] = redis.members;
   }
 
@@ -66,6 +67,12 @@ describe('commands at a gateway in a slave', () => {
       redis.wait(1);
       expect(client.say('INCR n')).to.deep.equal([1, '1', 2, [], 1, '2', 3]);
       expect(redis.cluster.coverage.refusedAndForwarded).to.equal(6);
+    });
+
+    it('are forwarded although a script without keys behind them has been answered', () => {
+      const client = redis.clientAt(owner);
+      sendIntoFence(client, 'INCR n', 'EVAL return(7) 0', 'GET n');
+      expect(client.say()).to.deep.equal([1, 7, '1']);
     });
 
     it('keep the database that they came in', () => {
@@ -267,23 +274,37 @@ describe('commands at a gateway in a slave', () => {
       return wanted;
     }
 
+    /** Clients at all machines but `dead` get the right answers, while it dies, or else the master is moved. */
+    function expectNoError(what: string, dead?: SlaveProcess): void {
+      const talks = redis.members
+        .filter((slave) => slave !== dead)
+        .flatMap((slave) =>
+          ROUNDS.map((round, at) => {
+            const client = redis.clientAt(slave);
+            return { client, wanted: keepSending(client, (count) => round(`${slave.id}-${at}`, count)) };
+          }),
+        );
+      redis.wait(100);
+      if (dead === undefined) redis.cluster.coordination.order({ kind: 'transfer' });
+      else redis.cluster.crashSlave(dead);
+      redis.wait(300);
+      for (const { client, wanted } of talks) expect(client.say(), what).to.deep.equal(wanted);
+    }
+
     for (const victim of ['the owner', 'a replica'])
       it(`only wait when ${victim} dies on another machine`, () => {
         for (let seed = 1; seed <= 4; seed += 1) {
           begin(seed);
-          const dead = victim === 'the owner' ? owner : other;
-          const talks = redis.members
-            .filter((slave) => slave !== dead)
-            .flatMap((slave) =>
-              ROUNDS.map((round, at) => {
-                const client = redis.clientAt(slave);
-                return { client, wanted: keepSending(client, (count) => round(`${slave.id}-${at}`, count)) };
-              }),
-            );
-          redis.wait(100);
-          redis.cluster.crashSlave(dead);
-          redis.wait(300);
-          for (const { client, wanted } of talks) expect(client.say(), `seed ${seed}`).to.deep.equal(wanted);
+          expectNoError(`seed ${seed}`, victim === 'the owner' ? owner : other);
+        }
+      });
+
+    for (const replication of REPLICATIONS)
+      it(`only wait when the master is moved, with ${replication}`, () => {
+        for (let seed = 1; seed <= 4; seed += 1) {
+          begin(seed, replication);
+          expectNoError(`seed ${seed}`);
+          redis.until(() => redis.members[0] !== owner);
         }
       });
 

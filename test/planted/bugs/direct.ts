@@ -38,6 +38,13 @@ export const direct: readonly Bug[] = [
     edits: [{ file: DIRECT, find: '    if (this.#refused.length > 0) return false;\n', replace: '' }],
   },
   {
+    name: 'fenced-with-its-last-replies',
+    rule: 'F7',
+    leavesOut: 'An owner fences itself in the step that answers its last requests, and so refuses the reads.',
+    test: 'test/gateway/direct/direct.test.ts',
+    edits: [{ file: 'src/slave/replication/drain.ts', find: 'answers.length > 0', replace: 'false' }],
+  },
+  {
     name: 'overtaken-command-forwarded',
     rule: 'E11',
     leavesOut: 'A refused command is forwarded although a later one was done.',

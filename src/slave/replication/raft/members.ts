@@ -22,6 +22,7 @@ import { type Host, isFenced, isOpen, type Replica } from '../replica.ts';
 import type { Grow, Owner } from '../role.ts';
 import { majorityOf } from '../majority.ts';
 import { epochAfter, nextEpoch, noop, ownerFirst, renew, stand } from './elections.ts';
+import { isAnswering } from '../drain.ts';
 
 /**
  * A learner (new replica) is given an epoch this far ahead of the current epoch. It gives up once a configuration of
@@ -109,6 +110,7 @@ export function transferLeadership(replica: Replica, host: Host): void {
   const { slave, until } = role.heir;
   const isInSync = peers.get(slave)?.acked === log.end.seq && committed === log.end.seq;
   if (isInSync && waiting.length === 0) {
+    if (isAnswering(role.heir, host.out.answers)) return;
     const highest = nextEpoch(replica);
     // After the fence, this owner never serves under this epoch again, so its leases no longer block votes (R10).
     fence(replica, highest, host, noop);

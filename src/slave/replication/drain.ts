@@ -1,0 +1,17 @@
+/** An owner's wait for its requests in flight, before it fences itself for a leadership transfer (F7). */
+import type { Instant } from '../../common/time.ts';
+
+export interface Drain {
+  readonly until: Instant;
+  /** The answers of the step in which the last request ended. Each step that answers has a new list. */
+  lastAnswers?: readonly unknown[];
+}
+
+/**
+ * Whether the fence must wait for the next step, although no request is left. Reads are checked against the leases after
+ * their step (P4), so a fence in that step would refuse them, and yet acknowledge the writes behind them.
+ */
+export function isAnswering(drain: Drain, answers: readonly unknown[]): boolean {
+  drain.lastAnswers ??= answers;
+  return answers.length > 0 && drain.lastAnswers === answers;
+}
