@@ -56,12 +56,7 @@ const isRight = (clock: ClockSigns, leadMs: number): boolean =>
  */
 function compare(state: State, reporter: SlaveRecord): void {
   const { sicknesses, now } = state;
-  const known = [...state.view.slaves.values()].flatMap((record) => {
-    const signs = signsOf(sicknesses, record);
-    return signs.clock !== undefined && state.sessions.has(record.id)
-      ? [{ record, signs, ...signs.clock }]
-      : [];
-  });
+  const known = knownClocksOf(state);
   sicknesses.agreedLeadMs = majorityOf(
     known.map(({ leadMs }) => leadMs),
     sicknesses.agreedLeadMs,
@@ -85,6 +80,14 @@ function compare(state: State, reporter: SlaveRecord): void {
     sendTo(state, record.id, { kind: 'clock', wallMs: isOverruled ? now + leadMs : undefined });
   }
 }
+
+const knownClocksOf = (state: State): readonly (ClockSigns & { record: SlaveRecord; signs: Signs })[] =>
+  [...state.view.slaves.values()].flatMap((record) => {
+    const signs = signsOf(state.sicknesses, record);
+    return signs.clock !== undefined && state.sessions.has(record.id)
+      ? [{ record, signs, ...signs.clock }]
+      : [];
+  });
 
 const wasOverruled = ({ isOverruled, clock }: Signs): boolean =>
   isOverruled === true || clock?.toldLeadMs !== undefined;
@@ -123,12 +126,19 @@ function majorityOf(leadsMs: readonly number[], before: number | undefined): num
 
 /**
  * Whether the slave's clock disagrees with the majority; undefined if unknown. A clock jump that the slave itself
- * ignores (W4) does not count.
+ * ignores (W4) does not count. Nor does one that most system clocks have made, which slaves accept at different times.
  */
-export function isClockWrong({ sicknesses }: State, record: SlaveRecord): boolean | undefined {
+export function isClockWrong(state: State, record: SlaveRecord): boolean | undefined {
+  const { sicknesses } = state;
   const { clock, isOverruled } = signsOf(sicknesses, record);
   const { agreedLeadMs } = sicknesses;
   if (clock === undefined || isOverruled === undefined) return undefined;
   if (!isOverruled) return false;
-  return agreedLeadMs === undefined ? undefined : !agree(clock.leadMs, agreedLeadMs);
+  if (agreedLeadMs === undefined) return undefined;
+  if (agree(clock.leadMs, agreedLeadMs)) return false;
+  const systemLeadMs = majorityOf(
+    knownClocksOf(state).map((one) => one.systemLeadMs),
+    undefined,
+  );
+  return systemLeadMs !== undefined && agree(clock.systemLeadMs, systemLeadMs) ? undefined : true;
 }

@@ -27,6 +27,21 @@ describe('the clocks of slaves', () => {
     });
   }
 
+  it('are not sick for a jump that all have made, and accept one by one', () => {
+    const scene = new SickScene();
+    const reportOf = scene.reportOf.bind(scene);
+    scene.reportOf = (name) => ({
+      ...reportOf(name),
+      systemWallMs: WALL_AT_ZERO + scene.bench.now + HOUR_MS,
+    });
+    scene.pass(600);
+    for (const name of 'abc') {
+      scene.faults.set(name, { aheadMs: HOUR_MS });
+      scene.pass(600);
+      expect(scene.sick, name).to.equal('');
+    }
+  });
+
   it('go by the time that was agreed when only two are left', () => {
     const scene = new SickScene();
     scene.kill('c');
