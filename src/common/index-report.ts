@@ -21,3 +21,8 @@ export interface IndexReport {
   /** The last indexing error, without the document's key. */
   readonly lastFailure?: string | undefined;
 }
+
+/** The number of indexes whose searches fail at a slave. */
+export const unloadedIn = (
+  summary: { readonly counts: Readonly<Record<IndexState, number>> } | undefined,
+): number => (summary === undefined ? 0 : summary.counts.failed + summary.counts['over-limit']);

@@ -11,7 +11,7 @@ import { after, FOREVER, type Instant } from '../../common/time.ts';
 import type { Placement } from '../placement/placement.ts';
 import { configurationAt, isAlive, settingsOf, type State } from '../state.ts';
 import type { Refusal } from './order.ts';
-import { inOrderOfSuccession } from './succession.ts';
+import { inOrderOfSuccession, lacksIndexesOf } from './succession.ts';
 
 /** Errors that start with Redis Sentinel's error codes. */
 export const IN_PROGRESS = 'INPROG Failover already in progress';
@@ -32,7 +32,7 @@ export function orderTransfer(state: State): Refusal {
   if (successorOf(state) !== undefined || (transfer !== undefined && now < after(transfer.at, GAP_MS)))
     return IN_PROGRESS;
   const [from, ...followers] = inOrderOfSuccession(state, membersOf(state));
-  const to = followers.find((slave) => isFit(state, slave));
+  const to = from && followers.find((slave) => isFit(state, slave) && !lacksIndexesOf(state, slave, from));
   if (from === undefined || to === undefined) return NO_FOLLOWER;
   state.transfer = { from, to, at: now, isOver: false };
   // Force the target placement to be recomputed.

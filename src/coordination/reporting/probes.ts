@@ -42,6 +42,7 @@ import {
   ringText,
   variants,
 } from '../../common/text/phrase.ts';
+import { lacksIndexesOf } from '../membership/succession.ts';
 
 /** The maximum number of down processes that are named. The rest are only counted. */
 const DOWN_SHOWN_MAX = 4;
@@ -245,20 +246,13 @@ function whyFollowerLacksIndex(state: State, asking: Machine | undefined): Phras
   const [owner, ...followers] = indexingMembersOf(state);
   const { slaves = [] } = asking ?? {};
   if (owner === undefined || (slaves.length > 0 && !slaves.includes(owner))) return undefined;
-  const lacking = followers.find(
-    (slave) => unloadedIndexesAt(state, slave) > unloadedIndexesAt(state, owner),
-  );
+  const lacking = followers.find((slave) => lacksIndexesOf(state, slave, owner));
   return lacking && phrase`${namedSlave(lacking)} has fewer search indexes loaded than ${namedSlave(owner)}`;
 }
 
 /** The members of the first partition, since only a single-partition cluster has search indexes. */
 const indexingMembersOf = (state: State): readonly SlaveId[] =>
   state.view.configurations.slice(0, 1).flatMap((only) => holdersOf(state, only, 0));
-
-function unloadedIndexesAt({ sessions }: State, slave: SlaveId): number {
-  const counts = sessions.get(slave)?.report?.indexes?.counts;
-  return counts === undefined ? 0 : counts.failed + counts['over-limit'];
-}
 
 /** What the cluster would lack if one of the failure domains were lost. */
 function whyNeeded(state: State, contacts: Contacts, domains: readonly FailureDomain[]): Phrase | undefined {

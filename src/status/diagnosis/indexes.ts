@@ -1,11 +1,24 @@
 /** Findings about search indexes: those that are unloaded, are being built, or leave documents out. */
-import type { IndexReport } from '../../common/index-report.ts';
+import { type IndexReport, unloadedIn } from '../../common/index-report.ts';
 import { bytesText } from '../../common/text/amounts.ts';
 import { type Finding, listed } from './finding.ts';
 import { type NamedReport, namedReportsOf, type Observations } from './observations.ts';
 
-export const indexFindings = ({ status }: Observations): readonly Finding[] =>
-  namedReportsOf(status).flatMap(findingsAt);
+export function indexFindings({ status }: Observations): readonly Finding[] {
+  const reports = namedReportsOf(status);
+  return [...betterMasterAmong(reports), ...reports.flatMap(findingsAt)];
+}
+
+function betterMasterAmong(reports: readonly NamedReport[]): readonly Finding[] {
+  const readyAt = ({ slave }: NamedReport): number => slave?.indexes?.counts.ready ?? 0;
+  const master = reports.find(({ slave }) => slave !== undefined && slave.own.partitions > 0);
+  if (master === undefined || unloadedIn(master.slave?.indexes) === 0) return [];
+  const better = reports.find((one) => readyAt(one) > readyAt(master));
+  if (better === undefined) return [];
+  const text = `${master.name} is the master, and has fewer search indexes loaded than ${better.name}`;
+  const advice = 'SENTINEL FAILOVER, or a restart of the master, moves searches to a replica';
+  return [{ level: 'error', check: 'indexes', text, advice, machine: master.machine }];
+}
 
 function findingsAt({ slave, name, machine }: NamedReport): readonly Finding[] {
   if (slave?.indexes === undefined) return [];
@@ -34,8 +47,8 @@ function findingsAt({ slave, name, machine }: NamedReport): readonly Finding[] {
     findings.push({ level: 'note', check: 'indexes', text, advice, machine });
   }
   if (incomplete !== '') {
-    const text = `documents could not be added to index ${incomplete}`;
-    const advice = 'searches miss them until they fit the schema: FT.INFO names the last one';
+    const text = `documents failed in index ${incomplete}`;
+    const advice = 'searches can miss them until they fit the schema: FT.INFO names the last one';
     findings.push({ level: 'note', check: 'indexes', text, advice });
   }
   return findings;

@@ -4,6 +4,7 @@ import { obey, running } from '../../support/fakes/coordinator-bench.ts';
 import { summaryOf } from '../../support/fakes/index-summaries.ts';
 import { SETTINGS } from '../../support/fakes/slave-bench.ts';
 import { report } from '../../support/fakes/slave-reports.ts';
+import { NO_FOLLOWER, orderTransfer } from '../../../src/coordination/membership/transfer.ts';
 
 function cluster() {
   const policy = { rejoinGraceMs: 60_000, handBackGraceMs: 10_000 };
@@ -28,6 +29,12 @@ describe('a follower that has a search index loaded', () => {
       bench.kill(names[0]);
       expect(ownerAfter()).to.equal(2);
     });
+
+  it('is needed for a transfer from an owner that has it', () => {
+    const { bench, ownerAfter } = cluster();
+    ownerAfter('ready', 'over-limit', 'failed');
+    expect(orderTransfer(bench.state)).to.equal(NO_FOLLOWER);
+  });
 
   it('replaces an owner without it only by order', () => {
     const { bench, ownerAfter } = cluster();

@@ -21,6 +21,12 @@ describe('a search index', () => {
     expect(said({ b: full })).to.match(/^error indexes: machine b:6379 .* would fail after a failover/);
   });
 
+  it('calls for a failover if only the master lacks it', () => {
+    const full = having({ state: 'over-limit' });
+    expect(said({ a: full, b: having({}) })).to.match(/a:6379 is the master.* b:6379.*SENTINEL FAILOVER/);
+    expect(said({ a: full, b: full })).not.to.include('FAILOVER');
+  });
+
   it('is an error after an internal error', () => {
     expect(said({ a: having({ state: 'failed' }) })).to.match(
       /^error indexes: .* internal error in index jobs/,
