@@ -193,6 +193,14 @@ describe('the indexes of a table', () => {
     expect(slave.say('KEYS d:1:*')).to.deep.equal(['*2 d:1:list d:1:old']);
   });
 
+  it('keep a document whose language is not supported, and report it', () => {
+    const create = 'FT.CREATE i LANGUAGE_FIELD l SCHEMA t TEXT';
+    const writes = ['HSET d:1 t a l german', 'HSET d:2 t b l chinese'];
+    const info = new SearchingSlave().say(create, ...writes, COUNT, 'FT.INFO i').at(-1);
+    expect([figureIn(info, 'num_docs'), figureIn(info, 'hash_indexing_failures')]).to.deep.equal(['2', '1']);
+    expect(info).to.include('LANGUAGE chinese is not supported');
+  });
+
   it('count the documents that cannot be indexed', () => {
     const info = new SearchingSlave().say(CREATE, 'HSET d:1 n 1', 'HSET d:2 n x', COUNT, 'FT.INFO i').at(-1);
     expect([figureIn(info, 'num_docs'), figureIn(info, 'hash_indexing_failures')]).to.deep.equal(['1', '1']);

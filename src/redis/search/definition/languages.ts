@@ -17,8 +17,9 @@ export function languageNamed(text: string): string | undefined {
   return LANGUAGES.includes(name) && !UNSUPPORTED.includes(name) ? name : undefined;
 }
 
-/** @throws Refusal if RediSearch supports the language but Piazza does not. */
+/** Whether RediSearch supports the language but Piazza does not. */
+export const isUnsupportedLanguage = (text: string): boolean => UNSUPPORTED.includes(text.toLowerCase());
+
 export function refuseUnsupportedLanguage(text: string): void {
-  const name = text.toLowerCase();
-  if (UNSUPPORTED.includes(name)) throw unsupported(`LANGUAGE ${name}`);
+  if (isUnsupportedLanguage(text)) throw unsupported(`LANGUAGE ${text.toLowerCase()}`);
 }

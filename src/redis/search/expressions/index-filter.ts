@@ -4,12 +4,17 @@ import type { SearchDocument } from '../document.ts';
 import { valueOf } from '../results/loading.ts';
 import { Budget } from './budget.ts';
 import { EvaluationError } from './evaluation-error.ts';
-import { evaluatorOf } from './evaluation.ts';
-import { parseExpression } from './parser.ts';
+import { evaluatorOf, type Scope } from './evaluation.ts';
+import { parseExpression, type Expression, type Operation } from './parser.ts';
 import { isTrue, type Value } from './value.ts';
 
 /** A filter runs at every replica after each write of a document, so it may do far less than a query. */
 const FILTER_MIB_MAX = 16;
+
+/** What a term that fails is charged, since throwing takes about as long as handling so many bytes. */
+const FAILED_TERM_BYTES = 1_024;
+
+type Condition = (candidate: Candidate) => boolean;
 
 interface Candidate {
   readonly key: string;
@@ -17,8 +22,7 @@ interface Candidate {
 }
 
 /**
- * Compiles the filter into a predicate. A document is rejected if the expression cannot be evaluated for it, for
- * example because a compared field is missing.
+ * Compiles the filter into a predicate.
  * @throws Refusal if the expression is malformed. The predicate throws a Refusal if a document exceeds a limit.
  */
 export function filterOf(
@@ -26,18 +30,49 @@ export function filterOf(
 ): ((key: string, document: SearchDocument) => boolean) | undefined {
   if (definition.filter === undefined) return undefined;
   const budget = new Budget(undefined, FILTER_MIB_MAX);
-  const evaluate = evaluatorOf<Candidate>(parseExpression(definition.filter), {
+  const holds = conditionOf(parseExpression(definition.filter), {
     budget,
     readerOf: (name) => readerOf(name, definition, budget),
     termsReader: () => () => [],
   });
   return (key, document) => {
     budget.settle();
+    return holds({ key, document });
+  };
+}
+
+function conditionOf(expression: Expression, scope: Scope<Candidate>): Condition {
+  if (expression.kind === 'not') {
+    const holds = conditionOf(expression.operand, scope);
+    return (candidate) => !holds(candidate);
+  }
+  if (expression.kind !== 'chain' || !expression.operations.every(isLogical))
+    return termOf(expression, scope);
+  const first = conditionOf(expression.first, scope);
+  const rest = expression.operations.map(({ operator, operand }) => ({
+    isOr: operator === '||',
+    holds: conditionOf(operand, scope),
+  }));
+  return (candidate) =>
+    rest.reduce((soFar, { isOr, holds }) => (soFar === isOr ? soFar : holds(candidate)), first(candidate));
+}
+
+const isLogical = ({ operator }: Operation): boolean => operator === '&&' || operator === '||';
+
+/**
+ * A term that cannot be evaluated, as with a missing field, is true only if it is a `!=`. RediSearch has no single
+ * answer to follow: it indexes such a document when it is written, and skips it when it scans existing keys.
+ */
+function termOf(expression: Expression, scope: Scope<Candidate>): Condition {
+  const evaluate = evaluatorOf(expression, scope);
+  const isInequality = expression.kind === 'chain' && expression.operations.at(-1)?.operator === '!=';
+  return (candidate) => {
     try {
-      return isTrue(evaluate({ key, document }));
+      return isTrue(evaluate(candidate));
     } catch (error) {
-      if (error instanceof EvaluationError) return false;
-      throw error;
+      if (!(error instanceof EvaluationError)) throw error;
+      scope.budget.spend(FAILED_TERM_BYTES);
+      return isInequality;
     }
   };
 }

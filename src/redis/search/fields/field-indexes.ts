@@ -13,7 +13,7 @@ import type {
   TextField,
   VectorField,
 } from '../definition/definition.ts';
-import { languageNamed } from '../definition/languages.ts';
+import { languageNamed, isUnsupportedLanguage } from '../definition/languages.ts';
 import type { SearchDocument } from '../document.ts';
 import type { RowList } from '../index/visible-rows.ts';
 import type { MemoryAccount } from '../memory.ts';
@@ -147,6 +147,14 @@ export class FieldIndexes {
     return undefined;
   }
 
+  /** The failure to report for a document that is added, but not in the language that it asks for. */
+  languageFailureOf(document: SearchDocument): IndexingFailure | undefined {
+    const name = this.#languageIn(document);
+    if (name === undefined || !isUnsupportedLanguage(name)) return undefined;
+    const message = `LANGUAGE ${name} is not supported, so the document is indexed in the default language`;
+    return { field: undefined, message };
+  }
+
   /**
    * Returns pausable work that stems a document's words before `add` is called. Undefined if the document has no more
    * text than `bytesMin`, or exceeds `DOCUMENT_MIB_MAX`.
@@ -253,13 +261,13 @@ export class FieldIndexes {
     }
   }
 
+  #languageIn(document: SearchDocument): string | undefined {
+    return firstOf(this.#languageReader?.strings(document))?.toString('latin1', 0, LANGUAGE_BYTES_MAX);
+  }
+
   /** An unknown language or a non-numeric score falls back to the index's default. */
   #readLanguageAndScore(draft: Draft): void {
-    const name = firstOf(this.#languageReader?.strings(draft.document))?.toString(
-      'latin1',
-      0,
-      LANGUAGE_BYTES_MAX,
-    );
+    const name = this.#languageIn(draft.document);
     if (name !== undefined) draft.language = languageNamed(name) ?? draft.language;
     draft.score = firstOf(this.#scoreReader?.numbers(draft.document)) ?? draft.score;
   }

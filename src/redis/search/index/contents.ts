@@ -325,8 +325,10 @@ export class Contents {
     try {
       const document = documentOf(name, entry, view);
       if (this.#filter?.(name, document) === false) return undefined;
+      const languageFailure = this.fields.languageFailureOf(document);
       const failure = this.fields.add(row, document);
       if (failure !== undefined) return failure;
+      if (languageFailure !== undefined) this.onFailure?.(name, languageFailure);
     } catch (error) {
       if (!(error instanceof Refusal) || error === this.#pool.refusal) throw error;
       return { field: undefined, message: error.message };

@@ -5,10 +5,8 @@ import { filterOf } from '../../../../src/redis/search/expressions/index-filter.
 import { argsOf } from '../../types/model.ts';
 
 describe('the filter of an index', () => {
-  const passes = (key: string, fields: Record<string, string>) =>
-    filterOf(
-      parseDefinition(argsOf('FT.CREATE i FILTER @__key=="guest"||@age>17 SCHEMA years AS age NUMERIC')),
-    )?.(key, {
+  const passes = (key: string, fields: Record<string, string>, filter = '@__key=="guest"||@age>17') =>
+    filterOf(parseDefinition(argsOf(`FT.CREATE i FILTER ${filter} SCHEMA years AS age NUMERIC`)))?.(key, {
       kind: 'HASH',
       get: (name) => (fields[name] === undefined ? undefined : Buffer.from(fields[name])),
       all: () => [],
@@ -20,6 +18,14 @@ describe('the filter of an index', () => {
       true,
       false,
     ]);
+  });
+
+  it('lets a missing field decide only its own term', () => {
+    const passing = ['@a==1||@b==1', '@a!="gone"', '!(@a==1)', '@b==1&&(@a>0||@a!=2)', '!exists(@a)'];
+    const failing = ['@a==1', '@a<1', '@a==1&&@b==1', '@a==1||@b==2', '!(@a!=1)', '@b==1||@a==1&&@b==2'];
+    expect([...passing, ...failing].filter((filter) => passes('k', { b: '1' }, filter))).to.deep.equal(
+      passing,
+    );
   });
 
   it('leaves out a document for which it has no value', () => {
