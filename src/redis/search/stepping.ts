@@ -11,8 +11,9 @@ import type { CommandSpec } from '../commands/registry.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import { requestOf } from '../protocol/request.ts';
 import { decodeReply } from '../protocol/scanner.ts';
-import { type Interim, interimIn, isStepped, withStep } from './steps.ts';
+import { type Interim, interimIn, isStepped, withStep, PROBE } from './steps.ts';
 import { keptWords } from '../protocol/kept-words.ts';
+import type { Part } from '../commands/part.ts';
 
 /** How long a command waits for its index to be ready (protocol, Q10), and how often it polls meanwhile. */
 const WAIT_MS_MAX = 120_000;
@@ -43,6 +44,8 @@ interface Running<C> {
   readonly args: readonly Buffer[];
   readonly token: string;
   readonly ticket: Ticket;
+  /** Called after the answer, unless the client has disconnected. */
+  readonly onEnd: () => void;
   /** When the command arrived, or last made progress. */
   workedAt: number;
 }
@@ -68,15 +71,34 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
   takes(client: C, spec: CommandSpec, words: readonly Buffer[]): boolean {
     if (!isStepped(spec) || client.isServer) return false;
     const { connection } = client;
-    const { clock, random } = this.#deps;
-    const token = `${Math.floor(random() * 2 ** 53)}_${(this.#commands += 1)}`;
-    this.#clients.add(connection);
-    this.#send(
-      { client, spec, args: keptWords(words), token, ticket: connection.defer(), workedAt: clock.now() },
-      '',
-    );
+    const ticket = connection.defer();
+    this.#start({ client, spec, args: keptWords(words), ticket, onEnd: () => connection.letGo() }, '');
     if (this.#clients.has(connection)) connection.holdBack();
     return true;
+  }
+
+  /**
+   * Calls `then` once the command's index is built, or with an error if that takes too long. Any other error is left
+   * for the command itself to report.
+   */
+  awaitIndex(client: C, { spec, args }: Part, then: (failure?: Failure) => void): void {
+    let failure: Failure | undefined;
+    const ticket: Ticket = {
+      answer: (reply) => void (failure = reply === notReady ? notReady : undefined),
+      answerRaw: () => undefined,
+    };
+    // An owner of an earlier version runs the command, so it gets no option that would open a cursor.
+    this.#start(
+      { client, spec, args: keptWords(args.slice(0, 3)), ticket, onEnd: () => then(failure) },
+      PROBE,
+    );
+  }
+
+  #start(command: Omit<Running<C>, 'token' | 'workedAt'>, progress: string): void {
+    const { clock, random } = this.#deps;
+    const token = `${Math.floor(random() * 2 ** 53)}_${(this.#commands += 1)}`;
+    this.#clients.add(command.client.connection);
+    this.#send({ token, workedAt: clock.now(), ...command }, progress);
   }
 
   /**
@@ -116,8 +138,8 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
     else clock.after(kind === 'wait' ? POLL_MS : 0, () => this.#send(running, progress));
   }
 
-  #end({ client: { connection } }: Running<C>, answer: () => void): void {
+  #end({ client: { connection }, onEnd }: Running<C>, answer: () => void): void {
     answer();
-    if (this.#clients.delete(connection)) connection.letGo();
+    if (this.#clients.delete(connection)) onEnd();
   }
 }

@@ -1,6 +1,6 @@
 /** Gets the index snapshot for a command, or returns an interim reply that asks for a retry (protocol, Q9 to Q12). */
 import { nameOf } from '../../../common/ids.ts';
-import type { Reply, Simple } from '../../../common/reply.ts';
+import { type Reply, type Simple, OK } from '../../../common/reply.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { type AllKeys, type Changed, bytesOfEffect } from '../../keyspace/entry.ts';
 import { Contents } from '../index/contents.ts';
@@ -16,7 +16,7 @@ import type { Work } from '../work.ts';
 import type { Call, SearchHost } from './call.ts';
 import type { Job } from './jobs.ts';
 import { QUERY_MS_MAX, runJob, SLICE_MS, TOO_SLOW } from './running.ts';
-import type { Target } from './target.ts';
+import { type Target, queried } from './target.ts';
 
 /**
  * The time that a waiting command spends on an index build, enough for a small database. Short, because many commands
@@ -34,6 +34,12 @@ export interface Querying {
 export function runQuery(call: Call, querying: Querying): Reply {
   const moment = momentOf(call, querying.target);
   return moment instanceof Moment ? runJob(call, jobOf(call.host, moment, querying)) : moment;
+}
+
+/** Replies OK if a query of the command's index could start now. */
+export function probe(call: Call): Reply {
+  const moment = momentOf(call, queried(call));
+  return moment instanceof Moment ? OK : moment;
 }
 
 /**

@@ -15,9 +15,12 @@ import { awaitsAnswers } from '../saving.ts';
 import { noLongerAllowed } from './exec-errors.ts';
 import { needsSteps, StepwiseExec } from './stepwise-exec.ts';
 import type { OwnerStep, Queued, Step } from './transaction.ts';
+import { ExecWaits } from './exec-waits.ts';
+import type { Stepping } from '../../search/stepping.ts';
 
 /** What this file needs from `dispatcher.ts`. */
-interface QueueingDeps<C> {
+interface QueueingDeps<C extends Client> {
+  readonly stepping: Stepping<C>;
   readonly subscribers: Subscribers;
   /** Handles queued commands that also concern the clients of other servers. */
   readonly others:
@@ -33,20 +36,22 @@ export class Queueing<C extends Client> {
   readonly #role: RoleCommands<C>;
   readonly #options: DispatcherOptions;
   readonly #dispatcher: QueueingDeps<C>;
+  readonly #execWaits: ExecWaits<C>;
   #watches = 0;
 
   constructor(role: RoleCommands<C>, options: DispatcherOptions, dispatcher: QueueingDeps<C>) {
     this.#role = role;
     this.#options = options;
     this.#dispatcher = dispatcher;
+    this.#execWaits = new ExecWaits(dispatcher.stepping);
   }
 
-  /** Postpones an EXEC, and returns true, if one of its keyless commands (such as PUBLISH) cannot run yet. */
+  /** Postpones an EXEC, and returns true, if a search or a keyless command (such as PUBLISH) in it cannot run yet. */
   holds(client: C, { name }: CommandSpec): boolean {
     const { transaction } = client;
-    return (
-      name === 'exec' && (transaction.hasDenied || needsSteps(transaction.queued)) && this.#holdsSteps(client)
-    );
+    if (name !== 'exec') return false;
+    if (this.#execWaits.stops(client)) return true;
+    return (transaction.hasDenied || needsSteps(transaction.queued)) && this.#holdsSteps(client);
   }
 
   #holdsSteps(client: C): boolean {

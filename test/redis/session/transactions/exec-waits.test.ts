@@ -1,0 +1,58 @@
+import { expect } from 'chai';
+
+import { OneRedis } from '../../../simulation/one-redis.ts';
+import { documents, SearchingSlave } from '../../../slave/search/searching-slave.ts';
+
+const create = (name: string): string => `FT.CREATE ${name} PREFIX 1 d: SCHEMA n NUMERIC`;
+const count = (name: string): string => `FT.SEARCH ${name} * LIMIT 0 0`;
+
+describe('a transaction that searches an index during its build', () => {
+  function waiting(...searches: readonly string[]) {
+    const slave = new SearchingSlave();
+    slave.say(...documents(200), create('ready'), count('ready'));
+    slave.write(create('i'), 'FT.ALIASADD alias i');
+    const client = slave.client();
+    slave.sayAs(client, 'WATCH w', 'MULTI', 'INCR n', ...searches);
+    client.say('EXEC', 'GET n');
+    slave.turn();
+    expect([client.heard(), slave.indexNamed('i').contents.isFilled]).to.deep.equal([[], false]);
+    return { slave, client };
+  }
+
+  it('waits while others are served, and then runs once', () => {
+    const { slave, client } = waiting(count('ready'), count('none'), count('alias'));
+    slave.write('SET n 5', 'DEL d:0');
+    expect(slave.hear(client, 2)).to.deep.equal(['*4 :6 *1 :199 -none: no such index *1 :199', '6']);
+  });
+
+  it('notices that a watched key has changed meanwhile', () => {
+    const { slave, client } = waiting('FT.INFO i');
+    slave.write('SET w 1');
+    expect(slave.hear(client, 2)).to.deep.equal(['*-1', '$-1']);
+  });
+
+  it('opens only its own cursor', () => {
+    const { slave, client } = waiting('FT.AGGREGATE i * WITHCURSOR COUNT 1');
+    slave.hear(client, 2);
+    expect(slave.state.search.cursors.size).to.equal(1);
+  });
+
+  it('is discarded after two minutes', () => {
+    const { slave, client } = waiting(count('i'));
+    slave.slave.clock.advance(121_000);
+    expect(slave.hear(client, 2).join()).to.match(/^-EXECABORT .*TRYAGAIN the index is still.*,\$-1$/);
+  });
+
+  it('runs at any gateway, through a failover', () => {
+    const redis = new OneRedis();
+    const [owner, ...others] = redis.members;
+    redis.clientAt(owner).say(...documents(50), create('i'));
+    const clients = others.map((slave) => redis.clientAt(slave));
+    for (const client of clients) client.send('MULTI', 'INCR n', count('i'), 'EXEC');
+    redis.cluster.crashSlave(owner);
+    expect(clients.map((client) => client.say().at(-1))).to.have.deep.members([
+      [1, [50]],
+      [2, [50]],
+    ]);
+  });
+});
