@@ -1,7 +1,7 @@
 /** The store on a real directory: the contract of all stores, starting again, and being alone in its directory. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -223,6 +223,14 @@ describe('a store on disk', () => {
     const before = again.freeBytes();
     expect(before).to.be.above(0);
     await again.close();
+  });
+
+  it('counts the pages that an unfinished transaction has appended as free', async () => {
+    const store = openStore({ mapSizeMax: 100 * 1_048_576 });
+    const before = store.freeBytes();
+    appendFileSync(join(dir, 'data.mdb'), Buffer.alloc(1_048_576));
+    expect(store.freeBytes()).to.equal(before);
+    await store.close();
   });
 
   it('is refused a directory that another store of this process has open', async () => {

@@ -70,14 +70,18 @@ export class LmdbFile implements CheckedFile {
     return pagesOf(trees.get('tables') ?? EMPTY_TREE) * meta.pageSize;
   }
 
-  /** The size of the unused pages. */
+  /**
+   * The size of the pages that the last finished transaction left unused. Those that a running one has appended count
+   * too, since its data is still accounted for as waiting to be written.
+   */
   get reusableBytes(): number {
     const { trees, meta } = this.#current;
     const used = [meta.main, meta.free, ...trees.values()].reduce(
       (sum, tree) => sum + pagesOf(tree),
       META_PAGES,
     );
-    return Math.max(0, meta.lastPage + 1 - used) * meta.pageSize;
+    const bytes = Math.max((meta.lastPage + 1) * meta.pageSize, fstatSync(this.fd).size);
+    return Math.max(0, bytes - used * meta.pageSize);
   }
 
   /** To be called after each transaction, before the next one begins. */
