@@ -43,10 +43,14 @@ export class ScriptMessages {
     mesh.flush();
   }
 
-  answered(answers: readonly Answer[]): void {
+  /**
+   * A refusal takes back only the messages of a script without a sequence number. The retry of a numbered one may get
+   * its cached reply (E1), and would then publish nothing.
+   */
+  answered(answers: readonly Answer[], isNumbered: (ticket: number) => boolean): void {
     if (this.#announced.size === 0) return;
     for (const { ticket, reply } of answers) {
-      const isOpen = reply instanceof Failure && isUncertain(reply);
+      const isOpen = reply instanceof Failure && (isUncertain(reply) || isNumbered(ticket));
       if (isOpen) this.pubsub.mesh.missed(this.#announced.get(ticket)?.messages ?? []);
       this.#settle(ticket);
     }

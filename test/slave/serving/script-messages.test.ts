@@ -40,13 +40,19 @@ describe('the messages of a script whose owner dies', () => {
   });
 
   it('concern nobody if it was refused', () => {
-    scripts.answered([{ ticket: 1, reply: fault('TRYAGAIN') }]);
+    scripts.answered([{ ticket: 1, reply: fault('TRYAGAIN') }], () => false);
     world.settle();
     expect(afterDeath()).to.deep.equal([]);
   });
 
+  it('cost the connection if it was refused, but a retry may get its cached reply', () => {
+    scripts.answered([{ ticket: 1, reply: fault('TRYAGAIN') }], () => true);
+    world.settle();
+    expect(listener.isCutOff).to.equal(true);
+  });
+
   it('cost the connection as soon as its outcome is uncertain', () => {
-    scripts.answered([{ ticket: 1, reply: uncertain('copy-silent') }]);
+    scripts.answered([{ ticket: 1, reply: uncertain('copy-silent') }], () => false);
     world.settle();
     expect(listener.isCutOff).to.equal(true);
   });
