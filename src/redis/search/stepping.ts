@@ -14,6 +14,7 @@ import { decodeReply } from '../protocol/scanner.ts';
 import { type Interim, interimIn, isStepped, withStep, PROBE } from './steps.ts';
 import { keptWords } from '../protocol/kept-words.ts';
 import type { Part } from '../commands/part.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 
 /** How long a command waits for its index to be ready (protocol, Q10), and how often it polls meanwhile. */
 const WAIT_MS_MAX = 120_000;
@@ -87,11 +88,9 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
       answer: (reply) => void (failure = reply === notReady ? notReady : undefined),
       answerRaw: () => undefined,
     };
-    // An owner of an earlier version runs the command, so it gets no option that would open a cursor.
-    this.#start(
-      { client, spec, args: keptWords(args.slice(0, 3)), ticket, onEnd: () => then(failure) },
-      PROBE,
-    );
+    // An owner of an earlier version runs the command, so it gets an empty query and no options.
+    const words = keptWords(args.slice(0, 3).fill(EMPTY, 2));
+    this.#start({ client, spec, args: words, ticket, onEnd: () => then(failure) }, PROBE);
   }
 
   #start(command: Omit<Running<C>, 'token' | 'workedAt'>, progress: string): void {

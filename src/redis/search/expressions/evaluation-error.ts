@@ -4,4 +4,10 @@
  */
 export class EvaluationError extends Error {
   override readonly name = 'EvaluationError';
+  readonly isMissingValue: boolean;
+
+  constructor(message: string, isMissingValue = false) {
+    super(message);
+    this.isMissingValue = isMissingValue;
+  }
 }

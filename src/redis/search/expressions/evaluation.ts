@@ -31,6 +31,7 @@ export function evaluatorOf<Result>(expression: Expression, scope: Scope<Result>
       const read = scope.readerOf(expression.name);
       const missing = failing(
         `Could not find the value for a parameter name, consider using EXISTS if applicable for ${expression.name}`,
+        true,
       );
       return (result) => read(result) ?? missing();
     }
@@ -47,9 +48,11 @@ export function evaluatorOf<Result>(expression: Expression, scope: Scope<Result>
   }
 }
 
-const failing = (message: string) => (): never => {
-  throw new EvaluationError(message);
-};
+const failing =
+  (message: string, isMissingValue = false) =>
+  (): never => {
+    throw new EvaluationError(message, isMissingValue);
+  };
 
 /**
  * Compiles an operand, and charges its size to the budget on each evaluation, because operators and functions take time

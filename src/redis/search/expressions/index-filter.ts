@@ -6,13 +6,10 @@ import { Budget } from './budget.ts';
 import { EvaluationError } from './evaluation-error.ts';
 import { evaluatorOf, type Scope } from './evaluation.ts';
 import { parseExpression, type Expression, type Operation } from './parser.ts';
-import { isTrue, type Value } from './value.ts';
+import { isTrue, type Value, NULL } from './value.ts';
 
 /** A filter runs at every replica after each write of a document, so it may do far less than a query. */
 const FILTER_MIB_MAX = 16;
-
-/** What a term that fails is charged, since throwing takes about as long as handling so many bytes. */
-const FAILED_TERM_BYTES = 1_024;
 
 type Condition = (candidate: Candidate) => boolean;
 
@@ -22,7 +19,7 @@ interface Candidate {
 }
 
 /**
- * Compiles the filter into a predicate.
+ * Compiles the filter into a predicate. It rejects a document on any error other than a missing field.
  * @throws Refusal if the expression is malformed. The predicate throws a Refusal if a document exceeds a limit.
  */
 export function filterOf(
@@ -37,7 +34,12 @@ export function filterOf(
   });
   return (key, document) => {
     budget.settle();
-    return holds({ key, document });
+    try {
+      return holds({ key, document });
+    } catch (error) {
+      if (error instanceof EvaluationError) return false;
+      throw error;
+    }
   };
 }
 
@@ -60,19 +62,27 @@ function conditionOf(expression: Expression, scope: Scope<Candidate>): Condition
 const isLogical = ({ operator }: Operation): boolean => operator === '&&' || operator === '||';
 
 /**
- * A term that cannot be evaluated, as with a missing field, is true only if it is a `!=`. RediSearch has no single
- * answer to follow: it indexes such a document when it is written, and skips it when it scans existing keys.
+ * The value of a term whose field is missing: such a field equals only NULL and "", and any other use of it is false.
+ * RediSearch has no single answer to follow: it indexes such a document when it is written, but not in its first scan.
  */
+function holdsIfMissing(term: Expression): boolean {
+  if (term.kind !== 'chain' || term.operations.length > 1) return false;
+  return term.operations.some(({ operator, operand }) => {
+    const [field, other] = operand.kind === 'property' ? [operand, term.first] : [term.first, operand];
+    if (field.kind !== 'property' || other.kind !== 'literal') return false;
+    return operator === (other.value === NULL || other.value === '' ? '==' : '!=');
+  });
+}
+
 function termOf(expression: Expression, scope: Scope<Candidate>): Condition {
   const evaluate = evaluatorOf(expression, scope);
-  const isInequality = expression.kind === 'chain' && expression.operations.at(-1)?.operator === '!=';
+  const ifMissing = holdsIfMissing(expression);
   return (candidate) => {
     try {
       return isTrue(evaluate(candidate));
     } catch (error) {
-      if (!(error instanceof EvaluationError)) throw error;
-      scope.budget.spend(FAILED_TERM_BYTES);
-      return isInequality;
+      if (error instanceof EvaluationError && error.isMissingValue) return ifMissing;
+      throw error;
     }
   };
 }

@@ -38,8 +38,8 @@ export class ExecWaits<C extends Client> {
 
   /** Returns true if the client's EXEC is held back, or was refused because a build takes too long. */
   stops(client: C): boolean {
-    const { queued } = client.transaction;
-    if (!queued.some(({ spec }) => readsIndex(spec))) return false;
+    const { queued, isSpoiled } = client.transaction;
+    if (isSpoiled || !queued.some(({ spec }) => readsIndex(spec))) return false;
     if (!this.#outcomes.has(queued)) this.#begin(client, queued);
     const outcome = this.#outcomes.get(queued);
     if (outcome === 'waiting') client.connection.holdBack();

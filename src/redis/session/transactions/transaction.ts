@@ -133,6 +133,11 @@ export class Transaction {
     return this.#commands !== undefined;
   }
 
+  /** Whether a command was refused, so that EXEC will fail. */
+  get isSpoiled(): boolean {
+    return this.#isBroken;
+  }
+
   get queued(): readonly Queued[] {
     return this.#commands ?? NOTHING;
   }

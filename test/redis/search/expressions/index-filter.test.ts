@@ -28,6 +28,16 @@ describe('the filter of an index', () => {
     );
   });
 
+  it('takes a missing field as equal to NULL and the empty string', () => {
+    const filters = ['@a==NULL', '""==@a', '@a!=NULL', '@a!=""', '!(@a=="")', '@a==0', '(@a==1)!=0'];
+    expect(filters.filter((filter) => passes('k', {}, filter))).to.deep.equal(filters.slice(0, 2));
+  });
+
+  it('leaves out a document on any other error, also under a negation', () => {
+    const filters = ['lower(@s,1)!="keep"', '!startswith(@s)', '!(@s<18)'];
+    expect(filters.filter((filter) => passes('k', { s: 'keep' }, filter))).to.deep.equal([]);
+  });
+
   it('leaves out a document for which it has no value', () => {
     expect([passes('a', {}), passes('a', { years: 'many' })]).to.deep.equal([false, false]);
   });

@@ -43,6 +43,11 @@ describe('a transaction that searches an index during its build', () => {
     expect(slave.hear(client, 2).join()).to.match(/^-EXECABORT .*TRYAGAIN the index is still.*,\$-1$/);
   });
 
+  it('does not wait if it is bound to fail', () => {
+    const { slave } = waiting(count('i'));
+    expect(slave.client().say('MULTI', count('i'), 'NOSUCH', 'EXEC').at(-1)).to.match(/^-EXECABORT/);
+  });
+
   it('runs at any gateway, through a failover', () => {
     const redis = new OneRedis();
     const [owner, ...others] = redis.members;
