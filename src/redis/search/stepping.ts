@@ -3,7 +3,7 @@
  * The client's later commands are held back meanwhile, so that they cannot overtake the search, and the search can
  * safely restart after a failover.
  */
-import { fault, NOTHING_DONE } from '../../common/fault.ts';
+import { fault, NOTHING_DONE, refusalIn } from '../../common/fault.ts';
 import { type Reply, Failure } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
@@ -21,6 +21,7 @@ const WAIT_MS_MAX = 120_000;
 const POLL_MS = 20;
 
 const PLUS = 0x2b;
+const MINUS = 0x2d;
 
 const notReady = fault('TRYAGAIN', 'the index is still being built, or busy with other long queries');
 
@@ -79,14 +80,17 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
   }
 
   /**
-   * Calls `then` once the command's index is built, or with an error if that takes too long. Any other error is left
-   * for the command itself to report.
+   * Calls `then` once the command's index is built, or with an error if that takes too long or no owner answers. Any
+   * other error is left for the command itself to report.
    */
   awaitIndex(client: C, { spec, args }: Part, then: (failure?: Failure) => void): void {
     let failure: Failure | undefined;
+    const answer = (reply: Reply): void => {
+      if (reply instanceof Failure && refusalIn(reply.text) !== undefined) failure = reply;
+    };
     const ticket: Ticket = {
-      answer: (reply) => void (failure = reply === notReady ? notReady : undefined),
-      answerRaw: () => undefined,
+      answer,
+      answerRaw: (raw) => answer(raw[0] === MINUS ? decodeReply(raw) : undefined),
     };
     // An owner of an earlier version runs the command, so it gets an empty query and no options.
     const words = keptWords(args.slice(0, 3).fill(EMPTY, 2));

@@ -12,8 +12,11 @@ export function indexFindings({ status }: Observations): readonly Finding[] {
 function betterMasterAmong(reports: readonly NamedReport[]): readonly Finding[] {
   const readyAt = ({ slave }: NamedReport): number => slave?.indexes?.counts.ready ?? 0;
   const master = reports.find(({ slave }) => slave !== undefined && slave.own.partitions > 0);
-  if (master === undefined || unloadedIn(master.slave?.indexes) === 0) return [];
-  const better = reports.find((one) => readyAt(one) > readyAt(master));
+  if (master === undefined) return [];
+  const better = reports.find(
+    (one) =>
+      readyAt(one) > readyAt(master) && unloadedIn(one.slave?.indexes) < unloadedIn(master.slave?.indexes),
+  );
   if (better === undefined) return [];
   const text = `${master.name} is the master, and has fewer search indexes loaded than ${better.name}`;
   const advice = 'SENTINEL FAILOVER, or a restart of the master, moves searches to a replica';

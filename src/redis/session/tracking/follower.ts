@@ -91,6 +91,7 @@ export class Follower {
 
   /** Notes that the client is in no transaction, since a MULTI or EXEC that `take` saw may have been refused. */
   leaveTransaction(): void {
+    if (this.#queued !== undefined) this.#isNextSpecial = false;
     this.#queued = undefined;
   }
 

@@ -7,7 +7,6 @@ import type { Client } from '../role.ts';
 import type { Queued } from './transaction.ts';
 import type { Stepping } from '../../search/stepping.ts';
 import { readsIndex } from '../../search/steps.ts';
-import { abortedBy } from './exec-errors.ts';
 
 /** Each index costs a round trip. After a start all are built together, so waiting for some of them is enough. */
 const INDEXES_MAX = 100;
@@ -36,7 +35,7 @@ export class ExecWaits<C extends Client> {
     this.#stepping = stepping;
   }
 
-  /** Returns true if the client's EXEC is held back, or was refused because a build takes too long. */
+  /** Returns true if the client's EXEC is held back, or was refused because the wait has failed. */
   stops(client: C): boolean {
     const { queued, isSpoiled } = client.transaction;
     if (isSpoiled || !queued.some(({ spec }) => readsIndex(spec))) return false;
@@ -45,7 +44,7 @@ export class ExecWaits<C extends Client> {
     if (outcome === 'waiting') client.connection.holdBack();
     else if (typeof outcome === 'object') {
       client.transaction.discard();
-      client.connection.reply(abortedBy(outcome));
+      client.connection.reply(outcome);
     }
     return outcome !== 'ready';
   }

@@ -40,7 +40,27 @@ describe('a transaction that searches an index during its build', () => {
   it('is discarded after two minutes', () => {
     const { slave, client } = waiting(count('i'));
     slave.slave.clock.advance(121_000);
-    expect(slave.hear(client, 2).join()).to.match(/^-EXECABORT .*TRYAGAIN the index is still.*,\$-1$/);
+    expect(slave.hear(client, 2).join()).to.match(/^-TRYAGAIN the index is still.*,\$-1$/);
+  });
+
+  it('uses up CLIENT CACHING even then', () => {
+    const { slave } = waiting(count('i'));
+    const client = slave.client();
+    slave.sayAs(client, 'HELLO 3', 'CLIENT TRACKING ON OPTOUT', 'CLIENT CACHING NO', 'MULTI', count('i'));
+    client.say('EXEC', 'CLIENT TRACKINGINFO');
+    slave.turn();
+    slave.slave.clock.advance(121_000);
+    expect(slave.hear(client, 2).join())
+      .to.match(/^-TRYAGAIN.*optout/)
+      .and.not.to.include('caching-no');
+  });
+
+  it('fails after one timeout if there is no owner', () => {
+    const redis = new OneRedis(1, 'raft');
+    const [owner, second, third] = redis.members;
+    for (const slave of [owner, second]) redis.cluster.crashSlave(slave);
+    const replies = redis.clientAt(third).say('MULTI', ...[...'abcde'].map(count), 'EXEC');
+    expect(JSON.stringify(replies.at(-1))).to.include('CLUSTERDOWN');
   });
 
   it('does not wait if it is bound to fail', () => {
