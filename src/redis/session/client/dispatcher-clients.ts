@@ -7,6 +7,7 @@ import { shutdown } from '../shutdown.ts';
 import { sync } from '../sync.ts';
 import { abortedBy } from '../transactions/exec-errors.ts';
 import type { Queued } from '../transactions/transaction.ts';
+import { failExec } from '../transactions/exec-failure.ts';
 
 /**
  * `PIAZZA VISITOR address`: marks the connection as acting for a dashboard visitor. Any client may drop its privileges
@@ -29,8 +30,7 @@ export function refuse({ connection, transaction }: Client, failure: Failure): v
 /** Like `refuse`, for a known command. A refused EXEC also discards its transaction, as clients expect. */
 export function refuseCommand(client: Client, { name }: CommandSpec, failure: Failure): void {
   if (name !== 'exec') return refuse(client, failure);
-  client.transaction.discard();
-  client.connection.reply(abortedBy(failure));
+  failExec(client, abortedBy(failure));
 }
 
 /** Whether the connection's own state allows its reads to take the fast path. */

@@ -7,6 +7,7 @@ import type { Client } from '../role.ts';
 import type { Queued } from './transaction.ts';
 import type { Stepping } from '../../search/stepping.ts';
 import { readsIndex } from '../../search/steps.ts';
+import { failExec } from './exec-failure.ts';
 
 /** Each index costs a round trip. After a start all are built together, so waiting for some of them is enough. */
 const INDEXES_MAX = 100;
@@ -42,10 +43,7 @@ export class ExecWaits<C extends Client> {
     if (!this.#outcomes.has(queued)) this.#begin(client, queued);
     const outcome = this.#outcomes.get(queued);
     if (outcome === 'waiting') client.connection.holdBack();
-    else if (typeof outcome === 'object') {
-      client.transaction.discard();
-      client.connection.reply(outcome);
-    }
+    else if (typeof outcome === 'object') failExec(client, outcome);
     return outcome !== 'ready';
   }
 

@@ -41,6 +41,7 @@ describe('a transaction that searches an index during its build', () => {
     const { slave, client } = waiting(count('i'));
     slave.slave.clock.advance(121_000);
     expect(slave.hear(client, 2).join()).to.match(/^-TRYAGAIN the index is still.*,\$-1$/);
+    expect(client.connection.keptBytes).to.equal(0);
   });
 
   it('uses up CLIENT CACHING even then', () => {
@@ -66,6 +67,17 @@ describe('a transaction that searches an index during its build', () => {
   it('does not wait if it is bound to fail', () => {
     const { slave } = waiting(count('i'));
     expect(slave.client().say('MULTI', count('i'), 'NOSUCH', 'EXEC').at(-1)).to.match(/^-EXECABORT/);
+  });
+
+  it('runs although the name of a missing index begins like an error code', () => {
+    const redis = new OneRedis();
+    const client = redis.clientAt(redis.members[1]);
+    for (const code of ['TRYAGAIN', 'MOVED', 'UNCERTAIN', 'LIMIT']) {
+      const search = count(`${code}\rx`);
+      const replies = client.say(search, 'MULTI', 'SET k v', search, 'EXEC');
+      expect(JSON.stringify(replies[0])).to.include(`ERR ${code} x: no such index`);
+      expect(replies.at(-1)).to.deep.equal(['OK', replies[0]]);
+    }
   });
 
   it('runs at any gateway, through a failover', () => {
