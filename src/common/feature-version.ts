@@ -114,6 +114,9 @@ const FEATURE_VERSIONS = {
 
   /** The catalog numbers search indexes in the order of their creation. */
   'index-serials': 12,
+
+  /** A gateway sends a transaction again if the owner replies that its search index is being built. */
+  'build-waits': 12,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

@@ -15,6 +15,7 @@ import type { DispatcherConnection } from '../../src/redis/session/dispatcher.ts
 import type { Frame } from './packet-loss.ts';
 import type { World } from './world.ts';
 import type { Process } from './process.ts';
+import { divertible } from '../support/fakes/divertible.ts';
 
 interface Owed {
   isKnown: boolean;
@@ -96,6 +97,7 @@ export class Connection implements DispatcherConnection {
     this.id = id;
     this.#world = world;
     this.#heard = heard;
+    divertible(this);
   }
 
   get isStuck(): boolean {

@@ -28,6 +28,8 @@ export interface BlockingClient extends Pausable {
   reply(reply: Reply): void;
   defer(blocks?: boolean): Ticket;
   closeAfterReplies(): void;
+  /** Polls a client that is held back. Absent where there is no socket. */
+  hasHungUp?(): boolean;
   /**
    * Restarts the timing of the blocking command, so that time spent blocked is not counted. Absent where commands are
    * not timed.

@@ -3,7 +3,7 @@
  * The client's later commands are held back meanwhile, so that they cannot overtake the search, and the search can
  * safely restart after a failover.
  */
-import { fault, NOTHING_DONE, refusalIn } from '../../common/fault.ts';
+import { NOTHING_DONE } from '../../common/fault.ts';
 import { type Reply, Failure } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
@@ -11,19 +11,11 @@ import type { CommandSpec } from '../commands/registry.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import { requestOf } from '../protocol/request.ts';
 import { decodeReply } from '../protocol/scanner.ts';
-import { type Interim, interimIn, isStepped, withStep, PROBE } from './steps.ts';
+import { type Interim, interimIn, isStepped, withStep } from './steps.ts';
 import { keptWords } from '../protocol/kept-words.ts';
-import type { Part } from '../commands/part.ts';
-import { EMPTY } from '../../common/util/empty.ts';
-
-/** How long a command waits for its index to be ready (protocol, Q10), and how often it polls meanwhile. */
-const WAIT_MS_MAX = 120_000;
-const POLL_MS = 20;
+import { givesUp, notReady, POLL_MS } from './build-wait.ts';
 
 const PLUS = 0x2b;
-const MINUS = 0x2d;
-
-const notReady = fault('TRYAGAIN', 'the index is still being built, or busy with other long queries');
 
 /** Replaces an error that claims that nothing was done, when FT.DROPINDEX DD has already deleted a batch. */
 function cutShort(reply: Reply): Reply {
@@ -46,8 +38,6 @@ interface Running<C> {
   readonly args: readonly Buffer[];
   readonly token: string;
   readonly ticket: Ticket;
-  /** Called after the answer, unless the client has disconnected. */
-  readonly onEnd: () => void;
   /** When the command arrived, or last made progress. */
   workedAt: number;
 }
@@ -73,35 +63,15 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
   takes(client: C, spec: CommandSpec, words: readonly Buffer[]): boolean {
     if (!isStepped(spec) || client.isServer) return false;
     const { connection } = client;
-    const ticket = connection.defer();
-    this.#start({ client, spec, args: keptWords(words), ticket, onEnd: () => connection.letGo() }, '');
-    if (this.#clients.has(connection)) connection.holdBack();
-    return true;
-  }
-
-  /**
-   * Calls `then` once the command's index is built, or with an error if that takes too long or no owner answers. Any
-   * other error is left for the command itself to report.
-   */
-  awaitIndex(client: C, { spec, args }: Part, then: (failure?: Failure) => void): void {
-    let failure: Failure | undefined;
-    const answer = (reply: Reply): void => {
-      if (reply instanceof Failure && refusalIn(reply.text) !== undefined) failure = reply;
-    };
-    const ticket: Ticket = {
-      answer,
-      answerRaw: (raw) => answer(raw[0] === MINUS ? decodeReply(raw) : undefined),
-    };
-    // An owner of an earlier version runs the command, so it gets an empty query and no options.
-    const words = keptWords(args.slice(0, 3).fill(EMPTY, 2));
-    this.#start({ client, spec, args: words, ticket, onEnd: () => then(failure) }, PROBE);
-  }
-
-  #start(command: Omit<Running<C>, 'token' | 'workedAt'>, progress: string): void {
     const { clock, random } = this.#deps;
     const token = `${Math.floor(random() * 2 ** 53)}_${(this.#commands += 1)}`;
-    this.#clients.add(command.client.connection);
-    this.#send({ token, workedAt: clock.now(), ...command }, progress);
+    this.#clients.add(connection);
+    this.#send(
+      { client, spec, args: keptWords(words), token, ticket: connection.defer(), workedAt: clock.now() },
+      '',
+    );
+    if (this.#clients.has(connection)) connection.holdBack();
+    return true;
   }
 
   /**
@@ -134,15 +104,15 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
   #goOn(running: Running<C>, { kind, progress }: Interim): void {
     const { clock } = this.#deps;
     if (kind === 'work') running.workedAt = clock.now();
-    if (clock.now() - running.workedAt > WAIT_MS_MAX)
+    if (givesUp(running.client.connection, clock.now() - running.workedAt))
       this.#end(running, () =>
         running.ticket.answer(hasWritten(running.spec, progress) ? cutShort(notReady) : notReady),
       );
     else clock.after(kind === 'wait' ? POLL_MS : 0, () => this.#send(running, progress));
   }
 
-  #end({ client: { connection }, onEnd }: Running<C>, answer: () => void): void {
+  #end({ client: { connection } }: Running<C>, answer: () => void): void {
     answer();
-    if (this.#clients.delete(connection)) onEnd();
+    if (this.#clients.delete(connection)) connection.letGo();
   }
 }

@@ -10,7 +10,6 @@
  * Each step is an ordinary command, so leases, retries and failovers treat it like any other.
  */
 import { type Reply, Simple } from '../../common/reply.ts';
-import type { CommandSpec } from '../commands/registry.ts';
 
 export interface Step {
   /**
@@ -49,13 +48,6 @@ const STEPPED: ReadonlySet<string> = new Set([
 
 export const isStepped = ({ name, group }: { readonly name: string; readonly group: string }): boolean =>
   group === 'search' && STEPPED.has(name);
-
-/** Whether the command only reads the index that its first argument names. */
-export const readsIndex = (spec: Pick<CommandSpec, 'name' | 'group' | 'kind'>): boolean =>
-  isStepped(spec) && spec.kind === 'read' && spec.name !== 'ft.cursor';
-
-/** The `progress` of a step that does not run its command, and gets OK as soon as the command could start. */
-export const PROBE = 'probe';
 
 export const withStep = (args: readonly Buffer[], { token, progress }: Step): readonly Buffer[] =>
   args.toSpliced(1, 0, Buffer.from(`\0step ${token} ${progress}`));

@@ -143,7 +143,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.#others = options.isOneOfSeveral === true ? new OtherClients(this) : undefined;
     this.#queueing = new Queueing(role, options, {
       others: this.#others,
-      stepping: this.#stepping,
+      pause: this.pause,
       subscribers: this.subscribers,
       answer: (client, spec, request) => this.#answer(client, spec, request),
       replyTo: (client, command) => asQueued(command.spec.name, this.#replyTo(client, command)),

@@ -11,6 +11,7 @@ import type { Request } from '../../../src/redis/protocol/request.ts';
 import { encodeCommand, encodeReply } from '../../../src/redis/protocol/writer.ts';
 import type { DispatcherConnection } from '../../../src/redis/session/dispatcher.ts';
 import { fakeSession } from '../../redis/commands/fake-session.ts';
+import { divertible } from './divertible.ts';
 
 interface Connection extends DispatcherConnection {
   readonly isFromServer: boolean;
@@ -34,15 +35,6 @@ const shown = (bytes: Buffer): string => bytes.toString('latin1').trimEnd().repl
 interface Answer {
   text: string | undefined;
   readonly number?: number;
-}
-
-/** Lets a diversion take its place, as a real connection does. */
-function divertible(connection: Connection): void {
-  for (const name of ['reply', 'replyRaw', 'defer', 'withhold', 'holdBack', 'letGo'] as const) {
-    const own = connection[name];
-    connection[name] = (given) =>
-      connection.diversion === undefined ? own(given) : connection.diversion[name](given);
-  }
 }
 
 export class DispatcherClient {

@@ -29,7 +29,12 @@ interface BackpressureDeps {
   readonly holdings: { readonly isRoomy: boolean };
   readonly throttle: Throttle;
   readonly large: LargeCommands;
-  readonly guard: { readonly limits: ClientLimits };
+  readonly guard: { readonly limits: ClientLimits; cutForOutput(client: Listener, why: string): void };
+}
+
+interface Listener {
+  readonly outputBytes: number;
+  readonly subscriptions: number;
 }
 
 interface Sender {
@@ -141,14 +146,17 @@ export class Backpressure {
     return this.#inbox.bytes >= limits.requestBytesMax || !holdings.isRoomy;
   }
 
-  /** Counts the bytes of a push message. Returns false if too many are unread. */
-  admitsPush(more: number, outputBytes: number, isSubscriber: boolean): boolean {
+  /** Counts the bytes of a push message. If too many are unread, ends the connection and returns false. */
+  admitsPush(client: Listener, more: number): boolean {
+    const { outputBytes, subscriptions } = client;
     const { guard, limits } = this.#deps;
     this.#pushed = Math.min(this.#pushed, outputBytes) + more;
     const large = more > LARGE_COMMAND_BYTES ? more : 0;
     this.#largestPushed = Math.max(large, Math.min(this.#largestPushed, outputBytes));
-    const bytesMax = isSubscriber ? guard.limits.pubsub.hardBytes : limits.pushedBytesMax;
-    return this.#pushed <= bytesMax + 2 * this.#largestPushed;
+    const bytesMax = subscriptions > 0 ? guard.limits.pubsub.hardBytes : limits.pushedBytesMax;
+    if (this.#pushed <= bytesMax + 2 * this.#largestPushed) return true;
+    guard.cutForOutput(client, 'it does not read the messages that it has subscribed to');
+    return false;
   }
 
   #commandsMax(): number {

@@ -6,7 +6,7 @@ import { invariant } from '../../../common/invariant.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
-import { isStepped, stepIn, interimReply, PROBE } from '../steps.ts';
+import { isStepped, stepIn, interimReply } from '../steps.ts';
 import type { SearchCommand, SearchHost } from './call.ts';
 import { ftConfig } from './config.ts';
 import * as definitions from './definitions.ts';
@@ -15,7 +15,6 @@ import { ftAggregate, ftCursor, ftInfo, ftSearch, ftTagvals } from './queries.ts
 import { runJob, QUEUED } from './running.ts';
 import { keptWords } from '../../protocol/kept-words.ts';
 import { ftDel, ftGet } from './legacy.ts';
-import { probe } from './querying.ts';
 
 const COMMANDS = new Map<string, SearchCommand>([
   ['ft.create', definitions.ftCreate],
@@ -49,15 +48,14 @@ export function runSearchCommand(words: readonly Buffer[], writeSet: WriteSet, h
   const command = COMMANDS.get(name);
   invariant(command !== undefined, 'each row of search has a function');
   const step = writeSet.isPart || !isStepped({ name, group: 'search' }) ? undefined : stepIn(words[1]);
-  const progress = step?.progress;
-  if (progress === QUEUED && host.state.jobs.isFull) return interimReply('wait', QUEUED);
+  if (step?.progress === QUEUED && host.state.jobs.isFull) return interimReply('wait', QUEUED);
   const call = { name, args: words, writeSet, host, step };
   const job = step && host.state.jobs.take(step.progress, writeSet.user?.name);
-  if (job !== undefined) return runJob(call, job, progress);
+  if (job !== undefined) return runJob(call, job, step?.progress);
   // Every command but FT.CURSOR, whose rows are already in memory, reads keys that its arguments do not name (protocol,
   // L8).
   if (command !== ftCursor) writeSet.stray();
   // Copy the arguments, because a job outlives the request's buffer.
   if (step !== undefined) call.args = keptWords(words.toSpliced(1, 1));
-  return progress === PROBE ? probe(call) : command(call);
+  return command(call);
 }

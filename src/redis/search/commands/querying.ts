@@ -1,6 +1,6 @@
 /** Gets the index snapshot for a command, or returns an interim reply that asks for a retry (protocol, Q9 to Q12). */
 import { nameOf } from '../../../common/ids.ts';
-import { type Reply, type Simple, OK } from '../../../common/reply.ts';
+import type { Reply, Simple } from '../../../common/reply.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { type AllKeys, type Changed, bytesOfEffect } from '../../keyspace/entry.ts';
 import { Contents } from '../index/contents.ts';
@@ -16,13 +16,17 @@ import type { Work } from '../work.ts';
 import type { Call, SearchHost } from './call.ts';
 import type { Job } from './jobs.ts';
 import { QUERY_MS_MAX, runJob, SLICE_MS, TOO_SLOW } from './running.ts';
-import { type Target, queried } from './target.ts';
+import type { Target } from './target.ts';
+import { notBuilt } from '../build-wait.ts';
+import { Refusal } from '../../keyspace/refusal.ts';
 
 /**
  * The time that a waiting command spends on an index build, enough for a small database. Short, because many commands
  * may be waiting, and the slave builds in the background anyway.
  */
 const BUILD_SLICE_MS = 0.2;
+
+const NOT_BUILT = new Refusal(notBuilt);
 
 export interface Querying {
   readonly target: Target;
@@ -36,12 +40,6 @@ export function runQuery(call: Call, querying: Querying): Reply {
   return moment instanceof Moment ? runJob(call, jobOf(call.host, moment, querying)) : moment;
 }
 
-/** Replies OK if a query of the command's index could start now. */
-export function probe(call: Call): Reply {
-  const moment = momentOf(call, queried(call));
-  return moment instanceof Moment ? OK : moment;
-}
-
 /**
  * Captures the current state of the index for a query. Returns an interim reply instead if the index is not ready and
  * the command can be retried.
@@ -51,6 +49,7 @@ export function momentOf(call: Call, target: Target): Moment | Simple {
   const { index } = target;
   const keys = writeSet.allKeys();
   const indexes = host.indexesFor(writeSet);
+  if (writeSet.awaitsBuilds && isBuilding(call, target, indexes)) throw NOT_BUILT;
   const again = (): Simple => interimReply('again', step?.progress);
   if (index === undefined || indexes === undefined)
     return step === undefined ? fromDocuments(call, target, keys) : again();
@@ -60,6 +59,16 @@ export function momentOf(call: Call, target: Target): Moment | Simple {
   }
   const moment = new Moment(index.contents, writeSet, keys.changed);
   return step !== undefined && host.isTentative(writeSet) ? again() : moment;
+}
+
+/** Whether a transaction would have to build an index that the slave builds anyway, or will once it is committed. */
+function isBuilding(
+  { host, writeSet }: Call,
+  { index, definition, record }: Target,
+  indexes: Indexes | undefined,
+): boolean {
+  if (index === undefined) return host.predates(writeSet, definition.name, record);
+  return !index.contents.isFilled && indexes?.catchUp(index, host.state.sliceTimer(BUILD_SLICE_MS)) === false;
 }
 
 function catchUp({ host: { state }, step, writeSet }: Call, indexes: Indexes, index: SearchIndex): boolean {

@@ -7,7 +7,6 @@ import { shutdown } from '../shutdown.ts';
 import { sync } from '../sync.ts';
 import { abortedBy } from '../transactions/exec-errors.ts';
 import type { Queued } from '../transactions/transaction.ts';
-import { failExec } from '../transactions/exec-failure.ts';
 
 /**
  * `PIAZZA VISITOR address`: marks the connection as acting for a dashboard visitor. Any client may drop its privileges
@@ -30,7 +29,9 @@ export function refuse({ connection, transaction }: Client, failure: Failure): v
 /** Like `refuse`, for a known command. A refused EXEC also discards its transaction, as clients expect. */
 export function refuseCommand(client: Client, { name }: CommandSpec, failure: Failure): void {
   if (name !== 'exec') return refuse(client, failure);
-  failExec(client, abortedBy(failure));
+  client.connection.keptBytes -= client.transaction.weight;
+  client.transaction.discard();
+  client.connection.reply(abortedBy(failure));
 }
 
 /** Whether the connection's own state allows its reads to take the fast path. */

@@ -14,14 +14,12 @@ import type { Client, DispatcherConnection, DispatcherOptions, Finish, RoleComma
 import { awaitsAnswers } from '../saving.ts';
 import { noLongerAllowed } from './exec-errors.ts';
 import { needsSteps, StepwiseExec } from './stepwise-exec.ts';
-import type { OwnerStep, Queued, Step } from './transaction.ts';
-import { ExecWaits } from './exec-waits.ts';
-import type { Stepping } from '../../search/stepping.ts';
+import { type OwnerStep, type Queued, type Step, commandsOf } from './transaction.ts';
 
 /** What this file needs from `dispatcher.ts`. */
-interface QueueingDeps<C extends Client> {
-  readonly stepping: Stepping<C>;
+interface QueueingDeps<C> {
   readonly subscribers: Subscribers;
+  readonly pause: { readonly isOn: boolean };
   /** Handles queued commands that also concern the clients of other servers. */
   readonly others:
     | { finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish }
@@ -36,22 +34,20 @@ export class Queueing<C extends Client> {
   readonly #role: RoleCommands<C>;
   readonly #options: DispatcherOptions;
   readonly #dispatcher: QueueingDeps<C>;
-  readonly #execWaits: ExecWaits<C>;
   #watches = 0;
 
   constructor(role: RoleCommands<C>, options: DispatcherOptions, dispatcher: QueueingDeps<C>) {
     this.#role = role;
     this.#options = options;
     this.#dispatcher = dispatcher;
-    this.#execWaits = new ExecWaits(dispatcher.stepping);
   }
 
-  /** Postpones an EXEC, and returns true, if a search or a keyless command (such as PUBLISH) in it cannot run yet. */
+  /** Postpones an EXEC, and returns true, if one of its keyless commands (such as PUBLISH) cannot run yet. */
   holds(client: C, { name }: CommandSpec): boolean {
     const { transaction } = client;
-    if (name !== 'exec') return false;
-    if (this.#execWaits.stops(client)) return true;
-    return (transaction.hasDenied || needsSteps(transaction.queued)) && this.#holdsSteps(client);
+    return (
+      name === 'exec' && (transaction.hasDenied || needsSteps(transaction.queued)) && this.#holdsSteps(client)
+    );
   }
 
   #holdsSteps(client: C): boolean {
@@ -85,7 +81,7 @@ export class Queueing<C extends Client> {
       connection.reply(step.reply);
       return true;
     }
-    if (step.kind !== 'watch' && (hasDenied || (step.all !== undefined && needsSteps(step.all))))
+    if (step.kind !== 'watch' && (hasDenied || needsSteps(commandsOf(step))))
       this.#runInSteps(client, step, hasDenied);
     else this.#runAtOnce(client, step);
     return true;
@@ -114,6 +110,9 @@ export class Queueing<C extends Client> {
       book: scripts.book,
       databases: this.#role.databases(),
       hasDenied,
+      clock: this.#options.clock,
+      isPaused: () => this.#dispatcher.pause.isOn,
+      watching: client.transaction.watching,
       subscribers: this.#dispatcher.subscribers,
       replyTo: (command) => this.#dispatcher.replyTo(client, command),
       run: (command) => this.#runQueued(client, command),

@@ -7,11 +7,13 @@
  * Early effects are those of commands such as SUBSCRIBE, which must already be in force when the partition's owner runs
  * the commands on keys (`early-effects.ts`).
  *
+ * A transaction with a search runs in steps too, so that it can be sent again while its index is being built (Q12).
+ *
  * Each step runs as if the client had sent it, but its reply is captured (`protocol/diversion.ts`). Meanwhile the
  * client's later commands wait, and push messages for it are queued behind the EXEC reply.
  */
 import { noteProgress } from '../../../common/progress.ts';
-import { isList, NO_LIST, type Reply } from '../../../common/reply.ts';
+import { isList, NO_LIST, type Reply, OK } from '../../../common/reply.ts';
 import { type CommandSpec, nameOf } from '../../commands/registry.ts';
 import { type Answer, Diversion, type Steps } from '../../protocol/diversion.ts';
 import { withEncodedElements } from '../../protocol/encoded-elements.ts';
@@ -19,15 +21,19 @@ import { encodeReply } from '../../protocol/writer.ts';
 import { asQueued } from '../saving.ts';
 import { type EarlyDeps, EarlyEffects } from './early-effects.ts';
 import { ExecPlan, type Known } from './exec-plan.ts';
-import type { OwnerStep, Queued, Step } from './transaction.ts';
+import { type OwnerStep, type Queued, type Step, commandsOf } from './transaction.ts';
+import { notReady, pauseTransaction, type WaitDeps } from '../../search/build-wait.ts';
+import { interimIn, isStepped } from '../../search/steps.ts';
+import type { Watching } from './watching.ts';
 
-export interface StepwiseDeps extends EarlyDeps, Known {
+export interface StepwiseDeps extends EarlyDeps, Known, Omit<WaitDeps, 'connection'> {
   /**
    * `run` executes a command here, and `send` at the partition's owner. Both reply through the client's connection, now
    * or later, as if the client had sent the command.
    */
   run(command: Queued): void;
   send(step: OwnerStep): void;
+  readonly watching: Pick<Watching, 'onUnwatched'>;
 }
 
 const STEPWISE: ReadonlySet<string> = new Set(
@@ -48,7 +54,7 @@ const nameIn = (command: Queued): string =>
 const isBeside = ({ kind }: CommandSpec): boolean => kind !== 'read' && kind !== 'write';
 
 export const needsSteps = (all: readonly Queued[]): boolean =>
-  all.some((command) => isBeside(command.spec) && STEPWISE.has(nameIn(command)));
+  all.some((command) => (isBeside(command.spec) ? STEPWISE.has(nameIn(command)) : isStepped(command.spec)));
 
 export class StepwiseExec {
   readonly #deps: StepwiseDeps;
@@ -59,11 +65,7 @@ export class StepwiseExec {
   constructor(step: Step & { readonly kind: 'execute' | 'alone' }, deps: StepwiseDeps) {
     this.#deps = deps;
     this.#step = step;
-    this.#plan = new ExecPlan(
-      step.kind === 'alone' ? step.all : (step.all ?? step.commands),
-      deps.connection,
-      deps,
-    );
+    this.#plan = new ExecPlan(commandsOf(step), deps.connection, deps);
     this.#early = new EarlyEffects(this.#plan, deps);
   }
 
@@ -110,6 +112,22 @@ export class StepwiseExec {
   *#atOwner(): Steps<Reply> {
     const step = this.#step;
     if (step.kind === 'alone') return [];
+    const { connection, clock, watching } = this.#deps;
+    const transaction = { since: clock.now(), commands: step.commands.length };
+    for (;;) {
+      const reply = yield* this.#attempt(step);
+      if (interimIn(reply) === undefined) return reply;
+      const pause = yield () => {
+        const ticket = connection.defer();
+        pauseTransaction(this.#deps, transaction, (goesOn) => ticket.answer(goesOn ? OK : notReady));
+      };
+      if ('reply' in pause && pause.reply === notReady) break;
+    }
+    if (step.watches.length > 0) watching.onUnwatched(step.slot, step.watches);
+    return notReady;
+  }
+
+  *#attempt(step: Step & { readonly kind: 'execute' }): Steps<Reply> {
     const { connection } = this.#deps;
     const { protocol } = connection;
     const { forOwner: commands, ownersProtocol } = this.#plan;

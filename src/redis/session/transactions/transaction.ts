@@ -59,6 +59,9 @@ export type Step =
 /** The steps that the owner of the slot carries out. */
 export type OwnerStep = Step & { readonly kind: 'watch' | 'execute' };
 
+export const commandsOf = (step: Step & { readonly kind: 'execute' | 'alone' }): readonly Queued[] =>
+  step.kind === 'alone' ? step.all : (step.all ?? step.commands);
+
 const QUEUED = new Simple('QUEUED');
 const execAlone = new Failure('ERR EXEC without MULTI');
 const discardAlone = new Failure('ERR DISCARD without MULTI');
@@ -131,11 +134,6 @@ export class Transaction {
   /** Whether the client has sent MULTI, and its commands are queued. */
   get isOpen(): boolean {
     return this.#commands !== undefined;
-  }
-
-  /** Whether a command was refused, so that EXEC will fail. */
-  get isSpoiled(): boolean {
-    return this.#isBroken;
   }
 
   get queued(): readonly Queued[] {

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { OneRedis } from '../../../simulation/one-redis.ts';
-import { documents, SearchingSlave } from '../../../slave/search/searching-slave.ts';
+import { OneRedis } from '../../simulation/one-redis.ts';
+import { documents, SearchingSlave } from '../../slave/search/searching-slave.ts';
 
 const create = (name: string): string => `FT.CREATE ${name} PREFIX 1 d: SCHEMA n NUMERIC`;
 const count = (name: string): string => `FT.SEARCH ${name} * LIMIT 0 0`;
@@ -56,14 +56,6 @@ describe('a transaction that searches an index during its build', () => {
       .and.not.to.include('caching-no');
   });
 
-  it('fails after one timeout if there is no owner', () => {
-    const redis = new OneRedis(1, 'raft');
-    const [owner, second, third] = redis.members;
-    for (const slave of [owner, second]) redis.cluster.crashSlave(slave);
-    const replies = redis.clientAt(third).say('MULTI', ...[...'abcde'].map(count), 'EXEC');
-    expect(JSON.stringify(replies.at(-1))).to.include('CLUSTERDOWN');
-  });
-
   it('does not wait if it is bound to fail', () => {
     const { slave } = waiting(count('i'));
     expect(slave.client().say('MULTI', count('i'), 'NOSUCH', 'EXEC').at(-1)).to.match(/^-EXECABORT/);
@@ -78,6 +70,34 @@ describe('a transaction that searches an index during its build', () => {
       expect(JSON.stringify(replies[0])).to.include(`ERR ${code} x: no such index`);
       expect(replies.at(-1)).to.deep.equal(['OK', replies[0]]);
     }
+  });
+
+  it('also waits for a definition that is not committed yet, and through an alias of its own', () => {
+    const slave = new SearchingSlave();
+    slave.say(...documents(200), create('i'), count('i'));
+    const client = slave.client();
+    const heard = [
+      ...client.say('FT.ALTER i SCHEMA ADD t TAG', 'MULTI', 'FT.ALIASADD a i', count('a'), 'EXEC'),
+    ];
+    for (let turn = 0; turn < 5; turn += 1) slave.turn();
+    slave.write('DEL d:0');
+    expect(slave.hear(client, 5, heard).at(-1)).to.equal('*2 +OK *1 :199');
+  });
+
+  it('does not run during CLIENT PAUSE', () => {
+    const { slave, client } = waiting(count('i'));
+    slave.say('CLIENT PAUSE 100000 WRITE', count('i'));
+    for (let turn = 0; turn < 100; turn += 1) slave.turn();
+    expect(slave.say('GET n', 'CLIENT UNPAUSE')).to.deep.equal(['$-1', '+OK']);
+    expect(slave.hear(client, 2).at(-1)).to.equal('1');
+  });
+
+  it('does not run once its client has hung up', () => {
+    const { slave, client } = waiting(count('i'));
+    client.connection.hasHungUp = () => true;
+    slave.slave.clock.advance(1_100);
+    expect(slave.hear(client, 1)[0]).to.match(/^-TRYAGAIN/);
+    expect(slave.say(count('i'), 'GET n')).to.deep.equal(['*1 :200', '$-1']);
   });
 
   it('runs at any gateway, through a failover', () => {
