@@ -96,8 +96,6 @@ export class WriteSet implements Data, ReadView {
   /** The requested part of a long reply. It applies only to the command itself, not to commands that it calls. */
   answerPart: AnswerPart | undefined = undefined;
   isInScript = false;
-  /** Whether this is a transaction, or one of its own commands, that is sent again if it meets an unbuilt index. */
-  awaitsBuilds = false;
   /** Shared with nested write sets. */
   lookups: Lookups | undefined = undefined;
   /**

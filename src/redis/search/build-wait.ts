@@ -10,14 +10,11 @@ export const POLL_MS = 20;
 /** A client that hangs up is still served after a shorter wait, since it may have meant to send and forget. */
 const HANG_UP_MS = 1_000;
 
-/** The pause between two attempts at a transaction grows with the time so far, and with the cost of an attempt. */
+/** The pause between two attempts at a transaction grows with the time so far, and with the cost of sending it. */
 const PAUSE_SHARE = 0.1;
-const PAUSE_MS_PER_COMMAND = 0.05;
+const PAUSE_MS_PER_COMMAND = 0.01;
 
 export const notReady = fault('TRYAGAIN', 'the index is still being built, or busy with other long queries');
-
-/** Undoes a transaction at the owner. The client's server gets an interim reply instead, and tries again. */
-export const notBuilt = fault('LIMIT', 'the index is still being built');
 
 /**
  * Whether to stop waiting. If the client has hung up, its later commands are dropped, as behind a blocking command:
@@ -32,7 +29,7 @@ export function givesUp(client: BlockingClient, waitedMs: number): boolean {
 export interface WaitDeps {
   readonly connection: BlockingClient & { readonly isClosing: boolean };
   readonly clock: Clock;
-  /** Whether CLIENT PAUSE is in force. */
+  /** Whether CLIENT PAUSE holds the transaction. */
   isPaused(): boolean;
 }
 

@@ -49,6 +49,9 @@ const STEPPED: ReadonlySet<string> = new Set([
 export const isStepped = ({ name, group }: { readonly name: string; readonly group: string }): boolean =>
   group === 'search' && STEPPED.has(name);
 
+/** A command that only the slave itself can run: 1 if the named index is being built, or is about to be. */
+export const IS_BUILDING = 'ft._isbuilding';
+
 export const withStep = (args: readonly Buffer[], { token, progress }: Step): readonly Buffer[] =>
   args.toSpliced(1, 0, Buffer.from(`\0step ${token} ${progress}`));
 

@@ -32,7 +32,7 @@ describe('a transaction that searches an index during its build', () => {
   });
 
   it('opens only its own cursor', () => {
-    const { slave, client } = waiting('FT.AGGREGATE i * WITHCURSOR COUNT 1');
+    const { slave, client } = waiting('FT.AGGREGATE ready * WITHCURSOR COUNT 1', count('i'));
     slave.hear(client, 2);
     expect(slave.state.search.cursors.size).to.equal(1);
   });
@@ -82,6 +82,12 @@ describe('a transaction that searches an index during its build', () => {
     for (let turn = 0; turn < 5; turn += 1) slave.turn();
     slave.write('DEL d:0');
     expect(slave.hear(client, 5, heard).at(-1)).to.equal('*2 +OK *1 :199');
+  });
+
+  it('does not run on permissions that were changed meanwhile', () => {
+    const { slave, client } = waiting(count('i'));
+    client.connection.user = { ...client.connection.user, line: 'other rules' };
+    expect(slave.hear(client, 2).join()).to.match(/^-TRYAGAIN.*,\$-1$/);
   });
 
   it('does not run during CLIENT PAUSE', () => {

@@ -6,7 +6,7 @@ import { invariant } from '../../../common/invariant.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
-import { isStepped, stepIn, interimReply } from '../steps.ts';
+import { isStepped, stepIn, interimReply, IS_BUILDING } from '../steps.ts';
 import type { SearchCommand, SearchHost } from './call.ts';
 import { ftConfig } from './config.ts';
 import * as definitions from './definitions.ts';
@@ -15,6 +15,7 @@ import { ftAggregate, ftCursor, ftInfo, ftSearch, ftTagvals } from './queries.ts
 import { runJob, QUEUED } from './running.ts';
 import { keptWords } from '../../protocol/kept-words.ts';
 import { ftDel, ftGet } from './legacy.ts';
+import { isBuilding } from './querying.ts';
 
 const COMMANDS = new Map<string, SearchCommand>([
   ['ft.create', definitions.ftCreate],
@@ -41,6 +42,7 @@ const COMMANDS = new Map<string, SearchCommand>([
   ['ft.del', ftDel],
   ['ft.get', ftGet],
   ['ft.mget', ftGet],
+  [IS_BUILDING, (call) => Number(isBuilding(call))],
 ]);
 
 export function runSearchCommand(words: readonly Buffer[], writeSet: WriteSet, host: SearchHost): Reply {

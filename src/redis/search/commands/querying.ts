@@ -13,20 +13,16 @@ import { MemoryAccount } from '../memory.ts';
 import type { SearchSettings } from '../settings.ts';
 import { interimReply } from '../steps.ts';
 import type { Work } from '../work.ts';
-import type { Call, SearchHost } from './call.ts';
+import { type Call, type SearchHost, wordAt } from './call.ts';
 import type { Job } from './jobs.ts';
 import { QUERY_MS_MAX, runJob, SLICE_MS, TOO_SLOW } from './running.ts';
-import type { Target } from './target.ts';
-import { notBuilt } from '../build-wait.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
+import { type Target, indexNamed, indexOfAlias } from './target.ts';
 
 /**
  * The time that a waiting command spends on an index build, enough for a small database. Short, because many commands
  * may be waiting, and the slave builds in the background anyway.
  */
 const BUILD_SLICE_MS = 0.2;
-
-const NOT_BUILT = new Refusal(notBuilt);
 
 export interface Querying {
   readonly target: Target;
@@ -49,7 +45,6 @@ export function momentOf(call: Call, target: Target): Moment | Simple {
   const { index } = target;
   const keys = writeSet.allKeys();
   const indexes = host.indexesFor(writeSet);
-  if (writeSet.awaitsBuilds && isBuilding(call, target, indexes)) throw NOT_BUILT;
   const again = (): Simple => interimReply('again', step?.progress);
   if (index === undefined || indexes === undefined)
     return step === undefined ? fromDocuments(call, target, keys) : again();
@@ -61,14 +56,13 @@ export function momentOf(call: Call, target: Target): Moment | Simple {
   return step !== undefined && host.isTentative(writeSet) ? again() : moment;
 }
 
-/** Whether a transaction would have to build an index that the slave builds anyway, or will once it is committed. */
-function isBuilding(
-  { host, writeSet }: Call,
-  { index, definition, record }: Target,
-  indexes: Indexes | undefined,
-): boolean {
-  if (index === undefined) return host.predates(writeSet, definition.name, record);
-  return !index.contents.isFilled && indexes?.catchUp(index, host.state.sliceTimer(BUILD_SLICE_MS)) === false;
+/** Whether the named index is being built, or will be once its definition or a SWAPDB is committed. */
+export function isBuilding(call: Call): boolean {
+  const name = wordAt(call, 1);
+  const target = indexNamed(call, name) ?? indexOfAlias(call, name);
+  if (target === undefined) return false;
+  const { index } = target;
+  return index === undefined || (index.unloaded === undefined && !index.isEstablished);
 }
 
 function catchUp({ host: { state }, step, writeSet }: Call, indexes: Indexes, index: SearchIndex): boolean {

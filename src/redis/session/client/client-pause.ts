@@ -90,6 +90,11 @@ export class ClientPause {
     return true;
   }
 
+  /** Whether a transaction of these commands may not run now. */
+  concerns(queued: readonly Command[]): boolean {
+    return this.isOn && (this.#isForAll || queued.some((one) => this.#mayChange(one)));
+  }
+
   /** Like `holds`, for the command inside `PIAZZA ONCE` or a similar wrapper. */
   holdsCarried(client: Pausable, args: readonly Buffer[]): boolean {
     if (this.#until === 0) return false;

@@ -19,7 +19,7 @@ import { type OwnerStep, type Queued, type Step, commandsOf } from './transactio
 /** What this file needs from `dispatcher.ts`. */
 interface QueueingDeps<C> {
   readonly subscribers: Subscribers;
-  readonly pause: { readonly isOn: boolean };
+  readonly pause: { concerns(queued: readonly Queued[]): boolean };
   /** Handles queued commands that also concern the clients of other servers. */
   readonly others:
     | { finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish }
@@ -111,7 +111,7 @@ export class Queueing<C extends Client> {
       databases: this.#role.databases(),
       hasDenied,
       clock: this.#options.clock,
-      isPaused: () => this.#dispatcher.pause.isOn,
+      isPaused: () => this.#dispatcher.pause.concerns(commandsOf(step)),
       watching: client.transaction.watching,
       subscribers: this.#dispatcher.subscribers,
       replyTo: (command) => this.#dispatcher.replyTo(client, command),

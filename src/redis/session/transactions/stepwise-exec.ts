@@ -114,6 +114,7 @@ export class StepwiseExec {
     if (step.kind === 'alone') return [];
     const { connection, clock, watching } = this.#deps;
     const transaction = { since: clock.now(), commands: step.commands.length };
+    const rules = connection.user?.line;
     for (;;) {
       const reply = yield* this.#attempt(step);
       if (interimIn(reply) === undefined) return reply;
@@ -122,6 +123,8 @@ export class StepwiseExec {
         pauseTransaction(this.#deps, transaction, (goesOn) => ticket.answer(goesOn ? OK : notReady));
       };
       if ('reply' in pause && pause.reply === notReady) break;
+      // The commands were checked against the user's earlier permissions.
+      if (connection.user?.line !== rules) break;
     }
     if (step.watches.length > 0) watching.onUnwatched(step.slot, step.watches);
     return notReady;

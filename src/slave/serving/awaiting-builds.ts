@@ -1,0 +1,35 @@
+/**
+ * Keeps a transaction from running while a search index that it needs is being built (protocol, Q12). It would finish
+ * the build itself, while all other clients wait.
+ */
+import { noteProgress } from '../../common/progress.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { isWord } from '../../redis/commands/parse/word.ts';
+import type { Write } from '../../redis/keyspace/write-set.ts';
+import { interimReply, IS_BUILDING, isStepped } from '../../redis/search/steps.ts';
+import type { Queued } from '../../redis/session/transactions/transaction.ts';
+
+const QUESTION = Buffer.from(IS_BUILDING);
+
+/** The index whose contents a search command needs, or which it lets later commands reach by an alias. */
+function indexNeededBy({ spec, args: [, first, second = EMPTY] }: Queued): Buffer | undefined {
+  const { name } = spec;
+  if (name === 'ft.aliasadd' || name === 'ft.aliasupdate') return second;
+  const keepsDocuments =
+    (name === 'ft.dropindex' && !isWord(second, 'dd')) || (name === 'ft.drop' && isWord(second, 'keepdocs'));
+  return isStepped(spec) && name !== 'ft.cursor' && !keepsDocuments ? first : undefined;
+}
+
+/** The transaction, or an interim reply, on which the client's server sends it again. */
+export const awaitingBuilds =
+  (commands: readonly Queued[], transaction: Write): Write =>
+  (args, writeSet) => {
+    const isBuilding = (command: Queued): boolean => {
+      noteProgress();
+      const name = command.spec.group === 'search' ? indexNeededBy(command) : undefined;
+      return name !== undefined && writeSet.search([QUESTION, name]) === 1;
+    };
+    return writeSet.holdsAll === true && commands.some(isBuilding)
+      ? interimReply('wait')
+      : transaction(args, writeSet);
+  };
