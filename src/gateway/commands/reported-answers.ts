@@ -12,6 +12,13 @@ import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import { isError } from '../refusal.ts';
 import { isNull } from './pending-replies.ts';
+import { interimIn } from '../../redis/search/steps.ts';
+import { decodeReply } from '../../redis/protocol/scanner.ts';
+
+const PLUS = 0x2b;
+
+/** A search that waits for its index has read nothing, and is not reported as run. */
+const hasNotStarted = (reply: Reply): boolean => (interimIn(reply)?.kind ?? 'work') !== 'work';
 
 interface Host {
   /** Returns true if all reports that slaves have sent have arrived. Otherwise calls `then` once they have. */
@@ -56,11 +63,17 @@ export class ReportedAnswers {
       };
       if (open.due <= 0 || this.#host.catchUp(() => open.release?.())) open.release();
     };
-    const isValue = (isFailure: boolean, isNil: boolean): boolean =>
-      !isFailure && !(isNil && isBlocking === true);
+    const isValue = (hasNoResult: boolean, isNil: boolean): boolean =>
+      !hasNoResult && !(isNil && isBlocking === true);
     return {
-      answer: (reply) => take(isValue(reply instanceof Failure, isNil(reply)), () => ticket.answer(reply)),
-      answerRaw: (raw) => take(isValue(isError(raw), isNull(raw)), () => ticket.answerRaw(raw)),
+      answer: (reply) =>
+        take(isValue(reply instanceof Failure || hasNotStarted(reply), isNil(reply)), () =>
+          ticket.answer(reply),
+        ),
+      answerRaw: (raw) =>
+        take(isValue(isError(raw) || (raw[0] === PLUS && hasNotStarted(decodeReply(raw))), isNull(raw)), () =>
+          ticket.answerRaw(raw),
+        ),
     };
   }
 

@@ -10,6 +10,7 @@
  * Each step is an ordinary command, so leases, retries and failovers treat it like any other.
  */
 import { type Reply, Simple } from '../../common/reply.ts';
+import type { WriteSet } from '../keyspace/write-set.ts';
 
 export interface Step {
   /**
@@ -63,6 +64,12 @@ export function stepIn(word: Buffer | undefined): Step | undefined {
 
 export const interimReply = (kind: Interim['kind'], progress = ''): Simple =>
   new Simple(`STEP ${kind} ${progress}`);
+
+/** The interim reply of a command that could not start. As with a blocked one, invalidations may overtake it (M10). */
+export function notStarted({ lookups }: WriteSet, kind: 'again' | 'wait', progress?: string): Simple {
+  if (lookups !== undefined) lookups.isBlocked = true;
+  return interimReply(kind, progress);
+}
 
 export function interimIn(reply: Reply): Interim | undefined {
   const [, kind, progress = ''] = (reply instanceof Simple ? INTERIM.exec(reply.text) : undefined) ?? [];

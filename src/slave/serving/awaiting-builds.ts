@@ -6,15 +6,17 @@ import { noteProgress } from '../../common/progress.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { isWord } from '../../redis/commands/parse/word.ts';
 import type { Write } from '../../redis/keyspace/write-set.ts';
-import { interimReply, IS_BUILDING, isStepped } from '../../redis/search/steps.ts';
+import { IS_BUILDING, isStepped, notStarted } from '../../redis/search/steps.ts';
 import type { Queued } from '../../redis/session/transactions/transaction.ts';
+
+const ALIASING = ['ft.aliasadd', 'ft._aliasaddifnx', 'ft.aliasupdate'];
 
 const QUESTION = Buffer.from(IS_BUILDING);
 
 /** The index whose contents a search command needs, or which it lets later commands reach by an alias. */
 function indexNeededBy({ spec, args: [, first, second = EMPTY] }: Queued): Buffer | undefined {
   const { name } = spec;
-  if (name === 'ft.aliasadd' || name === 'ft.aliasupdate') return second;
+  if (ALIASING.includes(name)) return second;
   const keepsDocuments =
     (name === 'ft.dropindex' && !isWord(second, 'dd')) || (name === 'ft.drop' && isWord(second, 'keepdocs'));
   return isStepped(spec) && name !== 'ft.cursor' && !keepsDocuments ? first : undefined;
@@ -30,6 +32,6 @@ export const awaitingBuilds =
       return name !== undefined && writeSet.search([QUESTION, name]) === 1;
     };
     return writeSet.holdsAll === true && commands.some(isBuilding)
-      ? interimReply('wait')
+      ? notStarted(writeSet, 'wait')
       : transaction(args, writeSet);
   };

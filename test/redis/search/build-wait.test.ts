@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { OneRedis } from '../../simulation/one-redis.ts';
 import { documents, SearchingSlave } from '../../slave/search/searching-slave.ts';
+import { sha1 } from '../../../src/redis/lua/sha1.ts';
 
 const create = (name: string): string => `FT.CREATE ${name} PREFIX 1 d: SCHEMA n NUMERIC`;
 const count = (name: string): string => `FT.SEARCH ${name} * LIMIT 0 0`;
@@ -90,6 +91,42 @@ describe('a transaction that searches an index during its build', () => {
     expect(slave.hear(client, 2).join()).to.match(/^-TRYAGAIN.*,\$-1$/);
   });
 
+  it('also waits for a backlog of writes', () => {
+    const slave = new SearchingSlave();
+    slave.say(create('i'), count('i'));
+    slave.write(...documents(200));
+    const client = slave.client();
+    client.say('MULTI', count('i'), 'EXEC');
+    slave.write('PING');
+    slave.write('DEL d:0');
+    expect(slave.hear(client, 1)).to.deep.equal(['*1 *1 :199']);
+  });
+
+  it('may call a script by the SHA1 of an earlier EVAL', () => {
+    const { slave, client } = waiting(
+      count('i'),
+      'EVAL return(9) 1 k',
+      `EVALSHA ${sha1(Buffer.from('return(9)'))} 1 k`,
+    );
+    expect(slave.hear(client, 2)[0]).to.equal('*4 :1 *1 :200 :9 :9');
+  });
+
+  for (const lines of [[count('i')], ['MULTI', count('i'), 'EXEC']])
+    it(`lets invalidations pass, in ${lines.join(', ')}`, () => {
+      const redis = new OneRedis();
+      const writer = redis.clientAt(redis.members[0]);
+      writer.say(create('i'), count('i'));
+      // A build that never ends.
+      redis.members[0].state.replicas[0].table.search.indexes.byName.get('i').contents.isFilled = false;
+      const clients = redis.members.map((slave) => redis.clientAt(slave));
+      for (const client of clients) client.say('HELLO 3', 'CLIENT TRACKING ON', 'GET k');
+      for (const client of clients) client.send(...lines);
+      redis.wait(100);
+      writer.say('SET k v');
+      redis.wait(100);
+      for (const { heard } of clients) expect(heard.at(-1)).to.deep.equal(['invalidate', ['k']]);
+    });
+
   it('does not run during CLIENT PAUSE', () => {
     const { slave, client } = waiting(count('i'));
     slave.say('CLIENT PAUSE 100000 WRITE', count('i'));
@@ -117,5 +154,37 @@ describe('a transaction that searches an index during its build', () => {
       [1, [50]],
       [2, [50]],
     ]);
+  });
+});
+
+describe('a script that searches an index during its build', () => {
+  const SCRIPT = "EVAL redis.call('INCR','n');return(redis.call('FT.SEARCH','i','*','LIMIT',0,0)) 1 n";
+  const REFUSED = /^-ERR TRYAGAIN the index is still being built.*,\$-1$/;
+
+  it('finishes a short build', () => {
+    const slave = new SearchingSlave();
+    slave.write(...documents(20), create('i'));
+    expect(slave.say(SCRIPT)).to.deep.equal(['*1 :20']);
+  });
+
+  it('is undone during a long one, on which only the first script spends time', () => {
+    const slave = new SearchingSlave();
+    slave.write(...documents(200), create('i'));
+    let nowMs = 0;
+    slave.state.search.clock = () => (nowMs += 50);
+    expect(slave.say(SCRIPT, 'GET n').join()).to.match(REFUSED);
+    const { end } = slave.indexNamed('i').contents;
+    expect(slave.say(SCRIPT, 'GET n').join()).to.match(REFUSED);
+    expect(slave.indexNamed('i').contents.end).to.equal(end);
+    slave.state.search.clock = () => nowMs;
+    expect(slave.say(count('i'), SCRIPT)).to.deep.equal(['*1 :200', '*1 :200']);
+  });
+
+  it('builds a large index that is not committed only if it has defined it', () => {
+    const slave = new SearchingSlave();
+    slave.say(...documents(1_100));
+    expect(slave.say(create('i'), SCRIPT, 'GET n').slice(1).join()).to.match(REFUSED);
+    const own = SCRIPT.replace("'INCR','n'", "'FT.ALTER','i','SCHEMA','ADD','t','TAG'");
+    expect(slave.say(own)).to.deep.equal(['*1 :1100']);
   });
 });

@@ -6,7 +6,7 @@ import { invariant } from '../../../common/invariant.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
-import { isStepped, stepIn, interimReply, IS_BUILDING } from '../steps.ts';
+import { isStepped, stepIn, IS_BUILDING, notStarted } from '../steps.ts';
 import type { SearchCommand, SearchHost } from './call.ts';
 import { ftConfig } from './config.ts';
 import * as definitions from './definitions.ts';
@@ -50,7 +50,7 @@ export function runSearchCommand(words: readonly Buffer[], writeSet: WriteSet, h
   const command = COMMANDS.get(name);
   invariant(command !== undefined, 'each row of search has a function');
   const step = writeSet.isPart || !isStepped({ name, group: 'search' }) ? undefined : stepIn(words[1]);
-  if (step?.progress === QUEUED && host.state.jobs.isFull) return interimReply('wait', QUEUED);
+  if (step?.progress === QUEUED && host.state.jobs.isFull) return notStarted(writeSet, 'wait', QUEUED);
   const call = { name, args: words, writeSet, host, step };
   const job = step && host.state.jobs.take(step.progress, writeSet.user?.name);
   if (job !== undefined) return runJob(call, job, step?.progress);

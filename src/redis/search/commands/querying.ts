@@ -11,18 +11,32 @@ import type { SearchIndex } from '../index/search-index.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { MemoryAccount } from '../memory.ts';
 import type { SearchSettings } from '../settings.ts';
-import { interimReply } from '../steps.ts';
+import { notStarted } from '../steps.ts';
 import type { Work } from '../work.ts';
 import { type Call, type SearchHost, wordAt } from './call.ts';
 import type { Job } from './jobs.ts';
 import { QUERY_MS_MAX, runJob, SLICE_MS, TOO_SLOW } from './running.ts';
 import { type Target, indexNamed, indexOfAlias } from './target.ts';
+import { fault } from '../../../common/fault.ts';
+import { Refusal } from '../../keyspace/refusal.ts';
+import type { WriteSet } from '../../keyspace/write-set.ts';
 
 /**
  * The time that a waiting command spends on an index build, enough for a small database. Short, because many commands
  * may be waiting, and the slave builds in the background anyway.
  */
 const BUILD_SLICE_MS = 0.2;
+
+/**
+ * A script cannot wait, and holds up all clients. So scripts together spend at most this long on one build, and look at
+ * only so many keys for an index whose definition is not committed yet.
+ */
+const SCRIPTS_BUILD_MS = 500;
+const SCRIPT_KEYS_MAX = 1_000;
+
+const NOT_BUILT = new Refusal(
+  fault('TRYAGAIN', 'the index is still being built, and a script cannot wait for it'),
+);
 
 export interface Querying {
   readonly target: Target;
@@ -45,46 +59,62 @@ export function momentOf(call: Call, target: Target): Moment | Simple {
   const { index } = target;
   const keys = writeSet.allKeys();
   const indexes = host.indexesFor(writeSet);
-  const again = (): Simple => interimReply('again', step?.progress);
+  const again = (): Simple => notStarted(writeSet, 'again', step?.progress);
   if (index === undefined || indexes === undefined)
     return step === undefined ? fromDocuments(call, target, keys) : again();
   if (!catchUp(call, indexes, index)) {
     if (step === undefined) throw TOO_SLOW;
-    return index.contents.isFilled ? again() : interimReply('wait', step.progress);
+    return index.contents.isFilled ? again() : notStarted(writeSet, 'wait', step.progress);
   }
   const moment = new Moment(index.contents, writeSet, keys.changed);
   return step !== undefined && host.isTentative(writeSet) ? again() : moment;
 }
 
-/** Whether the named index is being built, or will be once its definition or a SWAPDB is committed. */
+/** Whether the named index needs more than a slice of work, or will once its definition or a SWAPDB is committed. */
 export function isBuilding(call: Call): boolean {
   const name = wordAt(call, 1);
   const target = indexNamed(call, name) ?? indexOfAlias(call, name);
   if (target === undefined) return false;
   const { index } = target;
-  return index === undefined || (index.unloaded === undefined && !index.isEstablished);
+  const indexes = call.host.indexesFor(call.writeSet);
+  if (index === undefined || indexes === undefined) return true;
+  return index.unloaded === undefined && !catchUpBriefly(call.host, indexes, index);
 }
 
-function catchUp({ host: { state }, step, writeSet }: Call, indexes: Indexes, index: SearchIndex): boolean {
-  if (step === undefined) return indexes.catchUp(index, writeSet.timer());
+function catchUp({ host, step, writeSet }: Call, indexes: Indexes, index: SearchIndex): boolean {
+  if (step !== undefined) return catchUpBriefly(host, indexes, index);
+  if (index.contents.isFilled || !isClientsScript(writeSet)) return indexes.catchUp(index, writeSet.timer());
+  const until = (index.scriptsBuildUntil ??= host.state.clock() + SCRIPTS_BUILD_MS);
+  if (indexes.catchUp(index, () => host.state.clock() > until)) return true;
+  throw NOT_BUILT;
+}
+
+function catchUpBriefly({ state }: SearchHost, indexes: Indexes, index: SearchIndex): boolean {
   // If searches are already waiting, the slave indexes the backlog in the background, so spend little time here.
   const isShort = !index.contents.isFilled || index.isAwaited;
   return indexes.catchUp(index, state.sliceTimer(isShort ? BUILD_SLICE_MS : SLICE_MS));
 }
+
+/** A script that is replayed from Redis must not fail. */
+const isClientsScript = ({ isInScript, isFromSource, user }: WriteSet): boolean =>
+  isInScript && !isFromSource && user?.knowsRealNames !== true;
 
 /**
  * Builds a temporary index over all documents, for a transaction or script that searches an index it has just created.
  */
 function fromDocuments(
   { writeSet, host }: Call,
-  { definition }: Target,
+  { definition, record }: Target,
   { committed, changed, isLate }: AllKeys,
 ): Moment {
+  const isOthers = isClientsScript(writeSet) && host.predates(writeSet, definition.name, record);
+  let keysLeft = isOthers ? SCRIPT_KEYS_MAX : Infinity;
   const all: Changed = new KeyMap();
   const memory = new MemoryAccount(host.state.pool);
   try {
     for (const [key, entry] of committed.entriesIn(writeSet.databaseMap.stored(0), 0)) {
       if (isLate()) throw TOO_SLOW;
+      if ((keysLeft -= 1) < 0) throw NOT_BUILT;
       if (!entry.isCollection || changed.has(key) || !covers(definition, nameOf(key))) continue;
       memory.take(bytesOfEffect({ kind: 'put', key, ...entry }));
       all.set(key, entry);

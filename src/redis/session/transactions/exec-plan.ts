@@ -109,7 +109,7 @@ export class ExecPlan {
     const sha = shaIn(args);
     if (sha !== undefined) return this.#named(command, sha);
     const [, text = EMPTY] = args;
-    if (this.#isFlushed) this.#texts.set(sha1(text), text);
+    this.#texts.set(sha1(text), text);
     return command;
   }
 

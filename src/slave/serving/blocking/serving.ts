@@ -38,7 +38,7 @@ const HEARD_MS_MAX = 10;
  */
 const READ_BYTES_MAX = 64 << 20;
 
-export const isNothing = (reply: Reply): boolean => reply === undefined || reply === NO_LIST;
+const isNothing = (reply: Reply): boolean => reply === undefined || reply === NO_LIST;
 
 /**
  * Whether a client that had already blocked has stopped waiting while its command was being resent. False for a command
@@ -214,4 +214,15 @@ function drop({ host }: State, waiter: Waiter): true {
   waiter.blocked?.among.remove(waiter);
   host.out.answer(waiter.ticket, TRYAGAIN);
   return true;
+}
+
+/** The waiter of a command that has found nothing, and whose client is therefore reported as blocked. */
+export function blockedBy(
+  found: Reply,
+  waiter: Waiter | undefined,
+  { lookups }: WriteSet,
+): Waiter | undefined {
+  if (waiter === undefined || !isNothing(found)) return undefined;
+  if (lookups !== undefined) lookups.isBlocked = true;
+  return waiter;
 }
