@@ -159,7 +159,7 @@ describe('a transaction that searches an index during its build', () => {
 
 describe('a script that searches an index during its build', () => {
   const SCRIPT = "EVAL redis.call('INCR','n');return(redis.call('FT.SEARCH','i','*','LIMIT',0,0)) 1 n";
-  const REFUSED = /^-ERR TRYAGAIN the index is still being built.*,\$-1$/;
+  const REFUSED = /^-LIMIT the index is still being built.*,\$-1$/;
 
   it('finishes a short build', () => {
     const slave = new SearchingSlave();
@@ -176,6 +176,7 @@ describe('a script that searches an index during its build', () => {
     const { end } = slave.indexNamed('i').contents;
     expect(slave.say(SCRIPT, 'GET n').join()).to.match(REFUSED);
     expect(slave.indexNamed('i').contents.end).to.equal(end);
+    expect(slave.say('MULTI', SCRIPT, 'INCR n', 'EXEC', 'GET n').slice(3).join()).to.match(REFUSED);
     slave.state.search.clock = () => nowMs;
     expect(slave.say(count('i'), SCRIPT)).to.deep.equal(['*1 :200', '*1 :200']);
   });

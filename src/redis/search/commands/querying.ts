@@ -34,8 +34,9 @@ const BUILD_SLICE_MS = 0.2;
 const SCRIPTS_BUILD_MS = 500;
 const SCRIPT_KEYS_MAX = 1_000;
 
+/** As a LIMIT error, this also undoes the script's transaction, whose later commands may rely on the search. */
 const NOT_BUILT = new Refusal(
-  fault('TRYAGAIN', 'the index is still being built, and a script cannot wait for it'),
+  fault('LIMIT', 'the index is still being built, and a script cannot wait for it'),
 );
 
 export interface Querying {
