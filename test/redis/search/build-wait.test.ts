@@ -181,6 +181,19 @@ describe('a script that searches an index during its build', () => {
     expect(slave.say(count('i'), SCRIPT)).to.deep.equal(['*1 :200', '*1 :200']);
   });
 
+  it('does not index all writes that were made during the scan either', () => {
+    const slave = new SearchingSlave();
+    slave.write(create('i'));
+    slave.turn();
+    slave.write(...documents(200));
+    const index = slave.indexNamed('i');
+    expect([index.contents.isFilled, index.isEstablished]).to.deep.equal([true, false]);
+    let nowMs = 1e9;
+    slave.state.search.clock = () => (nowMs += 50);
+    index.newMarks = 0;
+    expect(slave.say(SCRIPT, 'GET n').join()).to.match(REFUSED);
+  });
+
   it('builds a large index that is not committed only if it has defined it', () => {
     const slave = new SearchingSlave();
     slave.say(...documents(1_100));

@@ -84,7 +84,7 @@ export function isBuilding(call: Call): boolean {
 
 function catchUp({ host, step, writeSet }: Call, indexes: Indexes, index: SearchIndex): boolean {
   if (step !== undefined) return catchUpBriefly(host, indexes, index);
-  if (index.contents.isFilled || !isClientsScript(writeSet)) return indexes.catchUp(index, writeSet.timer());
+  if (index.isEstablished || !isClientsScript(writeSet)) return indexes.catchUp(index, writeSet.timer());
   const until = (index.scriptsBuildUntil ??= host.state.clock() + SCRIPTS_BUILD_MS);
   if (indexes.catchUp(index, () => host.state.clock() > until)) return true;
   throw NOT_BUILT;
