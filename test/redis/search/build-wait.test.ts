@@ -167,15 +167,15 @@ describe('a script that searches an index during its build', () => {
     expect(slave.say(SCRIPT)).to.deep.equal(['*1 :20']);
   });
 
-  it('is undone during a long one, on which only the first script spends time', () => {
+  it('is undone during a long one, and leaves little time for later scripts on any index', () => {
     const slave = new SearchingSlave();
-    slave.write(...documents(200), create('i'));
+    slave.write(...documents(200), create('i'), create('j'));
     let nowMs = 0;
     slave.state.search.clock = () => (nowMs += 50);
     expect(slave.say(SCRIPT, 'GET n').join()).to.match(REFUSED);
     const { end } = slave.indexNamed('i').contents;
-    expect(slave.say(SCRIPT, 'GET n').join()).to.match(REFUSED);
-    expect(slave.indexNamed('i').contents.end).to.equal(end);
+    expect(slave.say(SCRIPT.replace("'i'", "'j'"), 'GET n').join()).to.match(REFUSED);
+    expect(slave.indexNamed('i').contents.end).to.be.at.most(end + 1);
     expect(slave.say('MULTI', SCRIPT, 'INCR n', 'EXEC', 'GET n').slice(3).join()).to.match(REFUSED);
     slave.state.search.clock = () => nowMs;
     expect(slave.say(count('i'), SCRIPT)).to.deep.equal(['*1 :200', '*1 :200']);

@@ -27,11 +27,7 @@ import type { WriteSet } from '../../keyspace/write-set.ts';
  */
 const BUILD_SLICE_MS = 0.2;
 
-/**
- * A script cannot wait, and holds up all clients. So scripts together spend at most this long on one build, and look at
- * only so many keys for an index whose definition is not committed yet.
- */
-const SCRIPTS_BUILD_MS = 500;
+/** How many keys a script may look at for an index whose definition is not committed yet. */
 const SCRIPT_KEYS_MAX = 1_000;
 
 /** As a LIMIT error, this also undoes the script's transaction, whose later commands may rely on the search. */
@@ -84,9 +80,12 @@ export function isBuilding(call: Call): boolean {
 
 function catchUp({ host, step, writeSet }: Call, indexes: Indexes, index: SearchIndex): boolean {
   if (step !== undefined) return catchUpBriefly(host, indexes, index);
-  if (index.isEstablished || !isClientsScript(writeSet)) return indexes.catchUp(index, writeSet.timer());
-  const until = (index.scriptsBuildUntil ??= host.state.clock() + SCRIPTS_BUILD_MS);
-  if (indexes.catchUp(index, () => host.state.clock() > until)) return true;
+  const isLate = writeSet.timer();
+  if (!isClientsScript(writeSet)) return indexes.catchUp(index, isLate);
+  const isSpent = host.state.scriptCredit.meter(host.state.clock);
+  // Catching up can itself begin a rebuild.
+  const isCurrent = indexes.catchUp(index, () => (index.isEstablished ? isLate() : isSpent()));
+  if (isCurrent || index.isEstablished) return isCurrent;
   throw NOT_BUILT;
 }
 

@@ -5,6 +5,7 @@ import { Refusal } from '../../keyspace/refusal.ts';
 import type { MemoryPool } from '../memory.ts';
 import { Cursors } from './cursors.ts';
 import { Jobs } from './jobs.ts';
+import { ScriptCredit } from './script-credit.ts';
 
 const QUERY_BYTES_MAX = 2 ** 30;
 
@@ -30,6 +31,7 @@ export interface Pacing {
 }
 
 export class SearchState {
+  readonly scriptCredit = new ScriptCredit();
   readonly pool: MemoryPool = { bytes: 0, bytesMax: scaledToAmpleMemory(QUERY_BYTES_MAX), refusal: TOO_MUCH };
   readonly jobs: Jobs;
   readonly cursors: Cursors;

@@ -63,8 +63,6 @@ export class SearchIndex {
   newMarks = 0;
   /** Whether the last build has ended, with its backlog, and so has shown that the index fits. */
   isEstablished = false;
-  /** Until when scripts may work on the current build. The first one that needs the index sets it. */
-  scriptsBuildUntil: number | undefined;
   /** Set from when the index is unloaded until it is complete again. */
   shortage: Shortage | undefined;
   /** The size of the contents when they were built or compacted, and so had no garbage. */
@@ -151,7 +149,6 @@ export class SearchIndex {
     this.close();
     this.isNew = false;
     this.isEstablished = false;
-    this.scriptsBuildUntil = undefined;
     this.failures = undefined;
     this.fieldFailures.clear();
     this.contents = this.#counting(new Contents(this.definition, this.#pool));
