@@ -73,3 +73,8 @@ export const TOO_SLOW = new Refusal(
 export const TOO_LONG = new Refusal(
   fault('LIMIT', 'BY or GET of SORT takes more processor time than --script-time-limit allows'),
 );
+
+/** Undoes a whole script, also under `pcall`, and its transaction. Their other commands may rely on the search. */
+export const NOT_BUILT = new Refusal(
+  fault('LIMIT', 'the index is still being built, and a script cannot wait for it'),
+);

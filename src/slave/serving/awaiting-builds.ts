@@ -18,7 +18,8 @@ function indexNeededBy({ spec, args: [, first, second = EMPTY] }: Queued): Buffe
   const { name } = spec;
   if (ALIASING.includes(name)) return second;
   const keepsDocuments =
-    (name === 'ft.dropindex' && !isWord(second, 'dd')) || (name === 'ft.drop' && isWord(second, 'keepdocs'));
+    (name === 'ft.dropindex' && !isWord(second, 'dd')) ||
+    (name === 'ft.drop' && second.length > 0 && !isWord(second, 'dd'));
   return isStepped(spec) && name !== 'ft.cursor' && !keepsDocuments ? first : undefined;
 }
 

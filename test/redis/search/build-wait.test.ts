@@ -176,6 +176,8 @@ describe('a script that searches an index during its build', () => {
     const { end } = slave.indexNamed('i').contents;
     expect(slave.say(SCRIPT.replace("'i'", "'j'"), 'GET n').join()).to.match(REFUSED);
     expect(slave.indexNamed('i').contents.end).to.be.at.most(end + 1);
+    const catching = SCRIPT.replace('(redis.call(', '(pcall(redis.pcall,');
+    expect(slave.say(catching, 'GET n').join()).to.match(REFUSED);
     expect(slave.say('MULTI', SCRIPT, 'INCR n', 'EXEC', 'GET n').slice(3).join()).to.match(REFUSED);
     slave.state.search.clock = () => nowMs;
     expect(slave.say(count('i'), SCRIPT)).to.deep.equal(['*1 :200', '*1 :200']);

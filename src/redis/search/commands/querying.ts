@@ -17,8 +17,7 @@ import { type Call, type SearchHost, wordAt } from './call.ts';
 import type { Job } from './jobs.ts';
 import { QUERY_MS_MAX, runJob, SLICE_MS, TOO_SLOW } from './running.ts';
 import { type Target, indexNamed, indexOfAlias } from './target.ts';
-import { fault } from '../../../common/fault.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
+import { NOT_BUILT } from '../../keyspace/refusal.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
 
 /**
@@ -29,11 +28,6 @@ const BUILD_SLICE_MS = 0.2;
 
 /** How many keys a script may look at for an index whose definition is not committed yet. */
 const SCRIPT_KEYS_MAX = 1_000;
-
-/** As a LIMIT error, this also undoes the script's transaction, whose later commands may rely on the search. */
-const NOT_BUILT = new Refusal(
-  fault('LIMIT', 'the index is still being built, and a script cannot wait for it'),
-);
 
 export interface Querying {
   readonly target: Target;
@@ -84,7 +78,7 @@ function catchUp({ host, step, writeSet }: Call, indexes: Indexes, index: Search
   if (!isClientsScript(writeSet)) return indexes.catchUp(index, isLate);
   const isSpent = host.state.scriptCredit.meter(host.state.clock);
   // Catching up can itself begin a rebuild.
-  const isCurrent = indexes.catchUp(index, () => (index.isEstablished ? isLate() : isSpent()));
+  const isCurrent = indexes.catchUp(index, () => (!index.isEstablished && isSpent()) || isLate());
   if (isCurrent || index.isEstablished) return isCurrent;
   throw NOT_BUILT;
 }
