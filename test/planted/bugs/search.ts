@@ -68,7 +68,9 @@ export const search: readonly Bug[] = [
     rule: 'Q12',
     leavesOut: 'A search misses the writes of its own transaction or pipeline.',
     test: SIMULATION,
-    edits: [{ file: `${SEARCH}/index/moment.ts`, find: '    this.#pending.push(name);\n', replace: '' }],
+    edits: [
+      { file: `${SEARCH}/index/moment.ts`, find: '    this.#pending.push(name);\n  }', replace: '  }' },
+    ],
   },
   {
     name: 'search-finds-what-has-expired',

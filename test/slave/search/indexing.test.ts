@@ -201,6 +201,21 @@ describe('the indexes of a table', () => {
     expect(info).to.include('LANGUAGE chinese is not supported');
   });
 
+  for (const definition of ['FILTER !exists(@lock) SCHEMA n NUMERIC', 'SCHEMA lock NUMERIC'])
+    it(`take a hash as soon as the field that kept it out has expired, with ${definition}`, () => {
+      const slave = new SearchingSlave({ sliceSteps: Infinity });
+      const locked = [1, 2, 3, 4, 5].flatMap((n) => [
+        `HSET d:${n} n 1 lock x`,
+        `HPEXPIRE d:${n} 50 FIELDS 1 lock`,
+      ]);
+      expect(slave.say(`FT.CREATE i ${definition}`, ...locked, COUNT).at(-1)).to.equal('*1 :0');
+      slave.write('HDEL d:3 lock', 'DEL d:4', 'PEXPIRE d:5 55');
+      slave.slave.bench.now += 60;
+      expect(slave.slave.say(COUNT)).to.deep.equal(['*1 :3']);
+      const replies = slave.slave.say('MULTI', 'HSET d:1 n 2', 'DEL d:2', COUNT, 'EXEC');
+      expect(replies.at(-1)).to.equal('*3 :0 :1 *1 :2');
+    });
+
   it('count the documents that cannot be indexed', () => {
     const info = new SearchingSlave().say(CREATE, 'HSET d:1 n 1', 'HSET d:2 n x', COUNT, 'FT.INFO i').at(-1);
     expect([figureIn(info, 'num_docs'), figureIn(info, 'hash_indexing_failures')]).to.deep.equal(['1', '1']);

@@ -60,6 +60,8 @@ export class Contents {
   readonly fields: FieldIndexes;
   readonly live = new LiveRows();
   readonly expiries: Expiries;
+  /** By key id: the hashes that have no row, but may pass the FILTER or fit the schema once a field has expired. */
+  readonly rejectedExpiries: Expiries;
   /**
    * Whether `keys` holds every key under the index's prefixes, of any type, so that the KEYS command can use it (Q17).
    * False if a prefix is empty: that matches all keys, so every SET would have to update the index.
@@ -110,6 +112,7 @@ export class Contents {
     this.keys = new Dictionary(memory);
     this.fields = new FieldIndexes(definition, memory);
     this.expiries = new Expiries(memory);
+    this.rejectedExpiries = new Expiries(memory);
     this.#keyIds = new Column(Uint32Array, memory);
     this.#rowWeights = new Column(Uint32Array, memory);
     this.#earlierRows = new Column(Uint32Array, memory);
@@ -299,6 +302,7 @@ export class Contents {
   #replaceRow(id: number, name: Key, entry: Entry | undefined, committed: ReadView): void {
     const old = this.#rows.at(id) - 1;
     if (old >= 0) this.live.delete(old, this.fields.lengthOf(old));
+    this.rejectedExpiries.delete(id);
     const row = isOfKeyType(entry, this.definition) ? this.#addLive(id, name, entry, committed) : undefined;
     if (this.#provisional.size > 0) this.#remember(name, undefined);
     this.#rows.set(id, row === undefined ? 0 : row + 1);
@@ -312,7 +316,10 @@ export class Contents {
     const known = this.#provisional.get(name);
     const row = isOfVersion(known, entry) ? known.row : this.#append(id, name, entry, committed);
     if (typeof row === 'object') this.onFailure?.(name, row);
-    if (typeof row !== 'number') return undefined;
+    if (typeof row !== 'number') {
+      if (isTimed(entry)) this.rejectedExpiries.add(id, entry);
+      return undefined;
+    }
     this.live.add(row, this.fields.lengthOf(row));
     this.expiries.add(row, entry);
     return row;

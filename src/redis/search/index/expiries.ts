@@ -51,11 +51,16 @@ export class Expiries {
     this.#next = sooner(this.#next, first);
   }
 
+  /** To be called before a number is used again. */
+  delete(row: number): void {
+    if (this.#firsts.at(row) !== NEVER) this.#firsts.set(row, NEVER);
+  }
+
   endOf(row: number): number {
     return this.#ends.at(row);
   }
 
-  dueAt(now: number, live: LiveRows): DueRows {
+  dueAt(now: number, live: Pick<LiveRows, 'has'>): DueRows {
     const isDue = (time: number): boolean => time !== NEVER && time <= now;
     if (!isDue(this.#next)) return NONE;
     const gone: number[] = [];
@@ -72,7 +77,7 @@ export class Expiries {
   }
 
   /** Visits the live rows of a block, and recomputes the block's earliest expiry time. */
-  #visit(block: number, live: LiveRows, visit: (row: number) => void): void {
+  #visit(block: number, live: Pick<LiveRows, 'has'>, visit: (row: number) => void): void {
     let next = NEVER;
     for (let row = block * BLOCK_ROWS; row < (block + 1) * BLOCK_ROWS; row += 1) {
       if (!live.has(row)) continue;

@@ -8,7 +8,7 @@
  * A row is the index's entry for one document. A provisional row is visible only in snapshots that add it. The first
  * two stages run in the constructor. The last stage can pause, as can the query that follows.
  */
-import { databaseOf, type Key, nameOf } from '../../../common/ids.ts';
+import { databaseOf, type Key, nameOf, keyIn } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Changed, Entry } from '../../keyspace/entry.ts';
@@ -24,6 +24,8 @@ import { endOf } from './expiries.ts';
 import type { LiveRows } from './live-rows.ts';
 import { covers } from './prefix-tree.ts';
 import type { Snapshot } from './snapshot.ts';
+
+const ALL_KEYS = { has: (): boolean => true };
 
 export class Moment {
   readonly contents: Contents;
@@ -51,6 +53,7 @@ export class Moment {
         this.#replace(nameOf(key), entry, writeSet);
     }
     this.#expire(writeSet);
+    this.#reconsiderRejected(writeSet, changed);
   }
 
   /** Keeps the snapshot valid across a pause. Must be called before any further write is committed. */
@@ -117,6 +120,19 @@ export class Moment {
       this.#hide(row);
       writeSet.noteLapse(writeSet.expiredUpTo);
       this.#pending.push(contents.nameOf(contents.keyIdOf(row)));
+    }
+  }
+
+  #reconsiderRejected(writeSet: WriteSet, written: Changed): void {
+    const { contents } = this;
+    const { gone, changed } = contents.rejectedExpiries.dueAt(writeSet.expiredUpTo, ALL_KEYS);
+    for (const id of gone) writeSet.noteLapse(contents.rejectedExpiries.endOf(id));
+    for (const id of changed) {
+      noteProgress();
+      const name = contents.nameOf(id);
+      if (written.has(keyIn(writeSet.databaseMap.stored(0), name))) continue;
+      writeSet.noteLapse(writeSet.expiredUpTo);
+      this.#pending.push(name);
     }
   }
 
