@@ -12,13 +12,9 @@ import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import { isError } from '../refusal.ts';
 import { isNull } from './pending-replies.ts';
-import { interimIn } from '../../redis/search/steps.ts';
+import { hasNotStarted } from '../../redis/search/steps.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
-
-const PLUS = 0x2b;
-
-/** A search that waits for its index has read nothing, and is not reported as run. */
-const hasNotStarted = (reply: Reply): boolean => (interimIn(reply)?.kind ?? 'work') !== 'work';
+import { SIGN } from '../../redis/protocol/sign.ts';
 
 interface Host {
   /** Returns true if all reports that slaves have sent have arrived. Otherwise calls `then` once they have. */
@@ -71,8 +67,9 @@ export class ReportedAnswers {
           ticket.answer(reply),
         ),
       answerRaw: (raw) =>
-        take(isValue(isError(raw) || (raw[0] === PLUS && hasNotStarted(decodeReply(raw))), isNull(raw)), () =>
-          ticket.answerRaw(raw),
+        take(
+          isValue(isError(raw) || (raw[0] === SIGN.simple && hasNotStarted(decodeReply(raw))), isNull(raw)),
+          () => ticket.answerRaw(raw),
         ),
     };
   }

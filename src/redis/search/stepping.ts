@@ -14,8 +14,7 @@ import { decodeReply } from '../protocol/scanner.ts';
 import { type Interim, interimIn, isStepped, withStep } from './steps.ts';
 import { keptWords } from '../protocol/kept-words.ts';
 import { givesUp, notReady, POLL_MS } from './build-wait.ts';
-
-const PLUS = 0x2b;
+import { SIGN } from '../protocol/sign.ts';
 
 /** Replaces an error that claims that nothing was done, when FT.DROPINDEX DD has already deleted a batch. */
 function cutShort(reply: Reply): Reply {
@@ -95,7 +94,7 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
       else this.#goOn(running, interim);
     };
     const answerRaw = (raw: Buffer): void =>
-      raw[0] === PLUS || hasWritten(spec, progress)
+      raw[0] === SIGN.simple || hasWritten(spec, progress)
         ? answer(decodeReply(raw))
         : this.#end(running, () => ticket.answerRaw(raw));
     this.#router.ask(client, spec, requestOf(withStep(args, { token, progress })), { answer, answerRaw });

@@ -65,10 +65,13 @@ export function stepIn(word: Buffer | undefined): Step | undefined {
 export const interimReply = (kind: Interim['kind'], progress = ''): Simple =>
   new Simple(`STEP ${kind} ${progress}`);
 
-/** The interim reply of a command that could not start. As with a blocked one, invalidations may overtake it (M10). */
-export function notStarted({ lookups }: WriteSet, kind: 'again' | 'wait', progress?: string): Simple {
-  if (lookups !== undefined) lookups.isBlocked = true;
-  return interimReply(kind, progress);
+/** Whether the reply says that its command could not start, and so has read nothing. */
+export const hasNotStarted = (reply: Reply): boolean => (interimIn(reply)?.kind ?? 'work') !== 'work';
+
+/** Returns the reply. A command that could not start counts as blocked, so that invalidations may overtake it (M10). */
+export function notingWait({ lookups }: WriteSet, reply: Reply): Reply {
+  if (lookups !== undefined && hasNotStarted(reply)) lookups.isBlocked = true;
+  return reply;
 }
 
 export function interimIn(reply: Reply): Interim | undefined {

@@ -6,7 +6,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { isWord } from '../../redis/commands/parse/word.ts';
 import type { Write } from '../../redis/keyspace/write-set.ts';
-import { IS_BUILDING, isStepped, notStarted } from '../../redis/search/steps.ts';
+import { IS_BUILDING, isStepped, interimReply, notingWait } from '../../redis/search/steps.ts';
 import type { Queued } from '../../redis/session/transactions/transaction.ts';
 
 const ALIASING = ['ft.aliasadd', 'ft._aliasaddifnx', 'ft.aliasupdate'];
@@ -33,6 +33,6 @@ export const awaitingBuilds =
       return name !== undefined && writeSet.search([QUESTION, name]) === 1;
     };
     return writeSet.holdsAll === true && commands.some(isBuilding)
-      ? notStarted(writeSet, 'wait')
+      ? notingWait(writeSet, interimReply('wait'))
       : transaction(args, writeSet);
   };

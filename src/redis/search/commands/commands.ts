@@ -6,7 +6,7 @@ import { invariant } from '../../../common/invariant.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
-import { isStepped, stepIn, IS_BUILDING, notStarted } from '../steps.ts';
+import { isStepped, stepIn, IS_BUILDING, interimReply, notingWait } from '../steps.ts';
 import type { SearchCommand, SearchHost } from './call.ts';
 import { ftConfig } from './config.ts';
 import * as definitions from './definitions.ts';
@@ -45,12 +45,15 @@ const COMMANDS = new Map<string, SearchCommand>([
   [IS_BUILDING, (call) => Number(isBuilding(call))],
 ]);
 
-export function runSearchCommand(words: readonly Buffer[], writeSet: WriteSet, host: SearchHost): Reply {
+export const runSearchCommand = (words: readonly Buffer[], writeSet: WriteSet, host: SearchHost): Reply =>
+  notingWait(writeSet, replyTo(words, writeSet, host));
+
+function replyTo(words: readonly Buffer[], writeSet: WriteSet, host: SearchHost): Reply {
   const name = argument(words, 0).toString('latin1').toLowerCase();
   const command = COMMANDS.get(name);
   invariant(command !== undefined, 'each row of search has a function');
   const step = writeSet.isPart || !isStepped({ name, group: 'search' }) ? undefined : stepIn(words[1]);
-  if (step?.progress === QUEUED && host.state.jobs.isFull) return notStarted(writeSet, 'wait', QUEUED);
+  if (step?.progress === QUEUED && host.state.jobs.isFull) return interimReply('wait', QUEUED);
   const call = { name, args: words, writeSet, host, step };
   const job = step && host.state.jobs.take(step.progress, writeSet.user?.name);
   if (job !== undefined) return runJob(call, job, step?.progress);

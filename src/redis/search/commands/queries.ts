@@ -119,8 +119,6 @@ export const ftInfo: SearchCommand = (call) => {
     if (index === undefined || !showsProgress(index)) return moment;
     const progress = host.indexesFor(writeSet)?.progressOf(index);
     if (progress === undefined) return moment;
-    // The command does not wait after all.
-    if (writeSet.lookups !== undefined) writeSet.lookups.isBlocked = false;
     return infoReply(call, target, index.contents, { documents: index.contents.live.count, progress });
   }
   const { contents } = moment;

@@ -11,12 +11,12 @@ import type { SearchIndex } from '../index/search-index.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { MemoryAccount } from '../memory.ts';
 import type { SearchSettings } from '../settings.ts';
-import { notStarted } from '../steps.ts';
+import { interimReply } from '../steps.ts';
 import type { Work } from '../work.ts';
 import { type Call, type SearchHost, wordAt } from './call.ts';
 import type { Job } from './jobs.ts';
 import { QUERY_MS_MAX, runJob, SLICE_MS, TOO_SLOW } from './running.ts';
-import { type Target, indexNamed, indexOfAlias } from './target.ts';
+import { type Target, indexByNameOrAlias } from './target.ts';
 import { NOT_BUILT } from '../../keyspace/refusal.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
 
@@ -50,12 +50,12 @@ export function momentOf(call: Call, target: Target): Moment | Simple {
   const { index } = target;
   const keys = writeSet.allKeys();
   const indexes = host.indexesFor(writeSet);
-  const again = (): Simple => notStarted(writeSet, 'again', step?.progress);
+  const again = (): Simple => interimReply('again', step?.progress);
   if (index === undefined || indexes === undefined)
     return step === undefined ? fromDocuments(call, target, keys) : again();
   if (!catchUp(call, indexes, index)) {
     if (step === undefined) throw TOO_SLOW;
-    return index.contents.isFilled ? again() : notStarted(writeSet, 'wait', step.progress);
+    return index.contents.isFilled ? again() : interimReply('wait', step.progress);
   }
   const moment = new Moment(index.contents, writeSet, keys.changed);
   return step !== undefined && host.isTentative(writeSet) ? again() : moment;
@@ -63,8 +63,7 @@ export function momentOf(call: Call, target: Target): Moment | Simple {
 
 /** Whether the named index needs more than a slice of work, or will once its definition or a SWAPDB is committed. */
 export function isBuilding(call: Call): boolean {
-  const name = wordAt(call, 1);
-  const target = indexNamed(call, name) ?? indexOfAlias(call, name);
+  const target = indexByNameOrAlias(call, wordAt(call, 1));
   if (target === undefined) return false;
   const { index } = target;
   const indexes = call.host.indexesFor(call.writeSet);

@@ -7,7 +7,7 @@ import type { Reply } from '../../../common/reply.ts';
 import { below } from '../../../common/util/prng.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
 import { searchError } from '../errors.ts';
-import { interimReply, notStarted } from '../steps.ts';
+import { interimReply } from '../steps.ts';
 import { advance } from '../work.ts';
 import type { Call } from './call.ts';
 import type { Job } from './jobs.ts';
@@ -58,7 +58,7 @@ export function runJob({ step, host: { state }, writeSet }: Call, job: Job, prog
     if (done === true) return value;
     if (state.clock() > job.deadline) throw TIMED_OUT;
     if (step === undefined) throw TOO_SLOW;
-    if (state.jobs.isFull) return notStarted(writeSet, 'wait', QUEUED);
+    if (state.jobs.isFull) return interimReply('wait', QUEUED);
     if (progress === undefined) job.preserve();
     const name = progress ?? `${below(writeSet.random, 2 ** 30)}-${below(writeSet.random, 2 ** 30)}`;
     state.jobs.pause(job, name, writeSet.user?.name);

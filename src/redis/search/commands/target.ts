@@ -42,9 +42,12 @@ export function indexOfAlias(call: Call, alias: string): Target | undefined {
   return record && indexNamed(call, aliasedIn(record));
 }
 
+export const indexByNameOrAlias = (call: Call, name: string): Target | undefined =>
+  indexNamed(call, name) ?? indexOfAlias(call, name);
+
 /** Looks up an index by name or alias. @throws Refusal if the user lacks permission for the index. */
 export function targetOf(call: Call, name: string, access: Access): Target | undefined {
-  const target = indexNamed(call, name) ?? indexOfAlias(call, name);
+  const target = indexByNameOrAlias(call, name);
   if (target !== undefined) checkAccess(call, target.definition, access);
   return target;
 }

@@ -81,9 +81,7 @@ export class ClientPause {
   holds(client: Pausable, spec: CommandSpec, args: readonly Buffer[], queued: readonly Command[]): boolean {
     if (this.#until === 0) return false;
     const commands = spec.name === 'exec' ? queued : [{ spec, args }];
-    const mustWait = this.#isForAll
-      ? !leadsToUnpause(spec, args)
-      : commands.some((one) => this.#mayChange(one));
+    const mustWait = this.#isForAll ? !leadsToUnpause(spec, args) : this.concerns(commands);
     if (!mustWait) return false;
     client.holdBack();
     this.#waiting.add(client);
