@@ -267,7 +267,11 @@ export class SearchTrial {
   }
 
   *#rebuilding() {
-    yield [`FT.ALTER docs SCHEMA ADD ${this.#fieldOf(`more${(this.#names += 1)}`)} TAG`];
+    const name = `more${(this.#names += 1)}`;
+    const { line, check } = this.#search([`@${name}:{b}`, ({ tag }) => tag === 'b']);
+    const alter = `FT.ALTER docs SCHEMA ADD ${this.#isJson ? '$.' : ''}tag AS ${name} TAG`;
+    yield [alter];
+    if (this.#world.pick([false, true])) check((yield [line])[0]);
   }
 
   *#dropping() {

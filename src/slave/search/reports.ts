@@ -19,7 +19,7 @@ function reportOf(index: SearchIndex, indexes: Indexes): IndexReport {
   return {
     name: definition.name,
     documents: unloaded === undefined ? contents.live.count : 0,
-    bytes,
+    bytes: bytes + (index.former?.bytes ?? 0),
     progress: progress ?? Number(unloaded === undefined),
     state: unloaded === undefined ? loaded : unloaded === OVER_LIMIT ? 'over-limit' : 'failed',
     failures: failures?.count ?? 0,

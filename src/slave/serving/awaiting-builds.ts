@@ -30,7 +30,7 @@ export const awaitingBuilds =
     const isBuilding = (command: Queued): boolean => {
       noteProgress();
       const name = command.spec.group === 'search' ? indexNeededBy(command) : undefined;
-      return name !== undefined && writeSet.search([QUESTION, name]) === 1;
+      return name !== undefined && writeSet.search([QUESTION, name, ...command.args]) === 1;
     };
     return writeSet.holdsAll === true && commands.some(isBuilding)
       ? notingWait(writeSet, interimReply('wait'))

@@ -50,11 +50,19 @@ export const search: readonly Bug[] = [
     test: INDEXING,
     edits: [
       {
-        file: `${SEARCH}/commands/queries.ts`,
+        file: `${SEARCH}/commands/info.ts`,
         find: 'isNew && contents.live.count',
         replace: '(isNew || true) && contents.live.count',
       },
     ],
+  },
+  {
+    name: 'former-index-searches-added-text',
+    rule: 'Q10',
+    leavesOut:
+      'After FT.ALTER, a search for a bare word misses the documents that have it in the added field.',
+    test: 'test/redis/search/commands/former-index.test.ts',
+    edits: [{ file: `${SEARCH}/commands/former-index.ts`, find: 'texts.length > 0', replace: 'false' }],
   },
   {
     name: 'write-overtakes-a-search',

@@ -201,6 +201,17 @@ describe('a script that searches an index during its build', () => {
     slave.say(...documents(1_100));
     expect(slave.say(create('i'), SCRIPT, 'GET n').slice(1).join()).to.match(REFUSED);
     const own = SCRIPT.replace("'INCR','n'", "'FT.ALTER','i','SCHEMA','ADD','t','TAG'");
-    expect(slave.say(own)).to.deep.equal(['*1 :1100']);
+    expect(slave.say(own.replace("'*'", "'-@t:{x}'"))).to.deep.equal(['*1 :1100']);
+  });
+});
+
+describe('a transaction that creates an index over many documents', () => {
+  it('is undone if it searches the index, and sees it unbuilt in FT.INFO', () => {
+    const slave = new SearchingSlave({ sliceSteps: Infinity });
+    slave.write(...documents(10_001));
+    const refused = slave.say('MULTI', create('i'), count('i'), 'EXEC', 'FT._LIST');
+    expect(refused.slice(3).join()).to.match(/^-LIMIT the index is still being built.*,\*0$/);
+    expect(slave.say('MULTI', create('i'), 'FT.INFO i', 'EXEC')[3]).to.match(/num_docs :0 .* indexing :1/);
+    expect(slave.say(count('i'))).to.deep.equal(['*1 :10001']);
   });
 });

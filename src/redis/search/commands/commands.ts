@@ -11,11 +11,12 @@ import type { SearchCommand, SearchHost } from './call.ts';
 import { ftConfig } from './config.ts';
 import * as definitions from './definitions.ts';
 import { ftDrop } from './dropping.ts';
-import { ftAggregate, ftCursor, ftInfo, ftSearch, ftTagvals } from './queries.ts';
+import { ftAggregate, ftCursor, ftSearch, ftTagvals } from './queries.ts';
 import { runJob, QUEUED } from './running.ts';
 import { keptWords } from '../../protocol/kept-words.ts';
 import { ftDel, ftGet } from './legacy.ts';
 import { isBuilding } from './querying.ts';
+import { ftInfo } from './info.ts';
 
 const COMMANDS = new Map<string, SearchCommand>([
   ['ft.create', definitions.ftCreate],

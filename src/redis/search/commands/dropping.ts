@@ -72,7 +72,7 @@ function dropWithDocuments(call: Call, target: Target): Reply {
   // A batch is one write, so it is not paused.
   return runJob(
     { ...call, step: undefined },
-    jobOf(host, moment, { target, settings: SEARCH_SETTINGS_PRESET, query }),
+    jobOf(host, moment, { settings: SEARCH_SETTINGS_PRESET, query }),
   );
 }
 

@@ -1,26 +1,22 @@
-/** The commands that read an index: FT.SEARCH, FT.AGGREGATE, FT.CURSOR, FT.TAGVALS and FT.INFO. */
+/** The commands that read an index: FT.SEARCH, FT.AGGREGATE, FT.CURSOR and FT.TAGVALS. */
 import { Members, OK, type Reply } from '../../../common/reply.ts';
 import { wrongArity } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { argument } from '../../keyspace/data.ts';
 import { aggregate, parseAggregate } from '../aggregation/aggregate.ts';
 import { fieldNamed } from '../definition/definition.ts';
-import { infoOf } from '../definition/info.ts';
 import { searchError, unsupported } from '../errors.ts';
-import type { Contents } from '../index/contents.ts';
-import { Moment } from '../index/moment.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { parseSearch, search } from '../results/search.ts';
 import type { Work } from '../work.ts';
 import { type Call, type SearchCommand, wordAt } from './call.ts';
 import { settingsOf } from './config.ts';
-import { type Cursor, CURSORS_MAX } from './cursors.ts';
-import { jobOf, momentOf, runQuery } from './querying.ts';
+import type { Cursor } from './cursors.ts';
+import { runQuery } from './querying.ts';
 import { QUERY_MS_MAX, runJob } from './running.ts';
 import { checkAccess, type Target, queried } from './target.ts';
-import type { SearchIndex } from '../index/search-index.ts';
 
-function noteUse({ index }: Target, dialect?: number): void {
+export function noteUse({ index }: Target, dialect?: number): void {
   if (index === undefined) return;
   index.uses += 1;
   if (dialect !== undefined) index.dialects.add(dialect);
@@ -98,60 +94,3 @@ export const ftTagvals: SearchCommand = (call) => {
     },
   });
 };
-
-/** With so many documents that are older than their index, RediSearch's `num_docs` is incomplete for a while, too. */
-const LONG_BUILD_DOCUMENTS = 1_000;
-
-const showsProgress = ({ isNew, contents }: SearchIndex): boolean =>
-  isNew && contents.live.count >= LONG_BUILD_DOCUMENTS;
-
-/**
- * FT.INFO waits until the index is built, since applications derive new key names from `num_docs`, and a partial count
- * would make them reuse names. Only for a new index over many existing documents does it report the progress instead
- * (Q10).
- */
-export const ftInfo: SearchCommand = (call) => {
-  const { host, writeSet } = call;
-  const target = queried(call, 'Unknown index name');
-  const { index } = target;
-  const moment = momentOf(call, target);
-  if (!(moment instanceof Moment)) {
-    if (index === undefined || !showsProgress(index)) return moment;
-    const progress = host.indexesFor(writeSet)?.progressOf(index);
-    if (progress === undefined) return moment;
-    return infoReply(call, target, index.contents, { documents: index.contents.live.count, progress });
-  }
-  const { contents } = moment;
-  function* query({ count }: Snapshot): Work<Reply> {
-    return infoReply(call, target, contents, { documents: count, progress: undefined });
-  }
-  return runJob(call, jobOf(host, moment, { target, settings: settingsOf(writeSet), timeoutMs: 0, query }));
-};
-
-function infoReply(
-  {
-    host: {
-      state: { cursors },
-    },
-  }: Call,
-  target: Target,
-  { fields, end, memory }: Contents,
-  counts: { readonly documents: number; readonly progress: number | undefined },
-): Reply {
-  noteUse(target);
-  const { definition, index } = target;
-  const { uses = 1, dialects = new Set<number>(), failures, fieldFailures = new Map() } = index ?? {};
-  return infoOf(definition, {
-    rows: end,
-    bytes: memory.bytes,
-    indexingMs: 0,
-    uses,
-    dialects,
-    cursors: { ofIndex: cursors.countOf(definition.name), ofIndexMax: CURSORS_MAX, all: cursors.size },
-    failures,
-    fieldFailures,
-    isOutOfMemory: false,
-    ...fields.figures,
-    ...counts,
-  });
-}

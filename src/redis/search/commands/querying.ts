@@ -19,6 +19,8 @@ import { QUERY_MS_MAX, runJob, SLICE_MS, TOO_SLOW } from './running.ts';
 import { type Target, indexByNameOrAlias } from './target.ts';
 import { NOT_BUILT } from '../../keyspace/refusal.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
+import { answeringIndexOf } from './former-index.ts';
+import { isOfKeyType } from '../index/documents.ts';
 
 /**
  * The time that a waiting command spends on an index build, enough for a small database. Short, because many commands
@@ -28,6 +30,9 @@ const BUILD_SLICE_MS = 0.2;
 
 /** How many keys a script may look at for an index whose definition is not committed yet. */
 const SCRIPT_KEYS_MAX = 1_000;
+
+/** How many committed documents a transaction or script may index for itself, while all other clients wait. */
+const TEMPORARY_DOCUMENTS_MAX = 10_000;
 
 export interface Querying {
   readonly target: Target;
@@ -47,7 +52,7 @@ export function runQuery(call: Call, querying: Querying): Reply {
  */
 export function momentOf(call: Call, target: Target): Moment | Simple {
   const { writeSet, host, step } = call;
-  const { index } = target;
+  const index = answeringIndexOf(call, target);
   const keys = writeSet.allKeys();
   const indexes = host.indexesFor(writeSet);
   const again = (): Simple => interimReply('again', step?.progress);
@@ -61,11 +66,15 @@ export function momentOf(call: Call, target: Target): Moment | Simple {
   return step !== undefined && host.isTentative(writeSet) ? again() : moment;
 }
 
-/** Whether the named index needs more than a slice of work, or will once its definition or a SWAPDB is committed. */
-export function isBuilding(call: Call): boolean {
-  const target = indexByNameOrAlias(call, wordAt(call, 1));
+/**
+ * Whether an index needs more than a slice of work before it can answer a command, or will once its definition or a
+ * SWAPDB is committed. The arguments are the name of the index, and then the command.
+ */
+export function isBuilding(question: Call): boolean {
+  const target = indexByNameOrAlias(question, wordAt(question, 1));
   if (target === undefined) return false;
-  const { index } = target;
+  const call = { ...question, name: wordAt(question, 2).toLowerCase(), args: question.args.slice(2) };
+  const index = answeringIndexOf(call, target);
   const indexes = call.host.indexesFor(call.writeSet);
   if (index === undefined || indexes === undefined) return true;
   return index.unloaded === undefined && !catchUpBriefly(call.host, indexes, index);
@@ -74,7 +83,7 @@ export function isBuilding(call: Call): boolean {
 function catchUp({ host, step, writeSet }: Call, indexes: Indexes, index: SearchIndex): boolean {
   if (step !== undefined) return catchUpBriefly(host, indexes, index);
   const isLate = writeSet.timer();
-  if (!isClientsScript(writeSet)) return indexes.catchUp(index, isLate);
+  if (!isClientsPart(writeSet)) return indexes.catchUp(index, isLate);
   const isSpent = host.state.scriptCredit.meter(host.state.clock);
   // Catching up can itself begin a rebuild.
   const isCurrent = indexes.catchUp(index, () => (!index.isEstablished && isSpent()) || isLate());
@@ -88,27 +97,25 @@ function catchUpBriefly({ state }: SearchHost, indexes: Indexes, index: SearchIn
   return indexes.catchUp(index, state.sliceTimer(isShort ? BUILD_SLICE_MS : SLICE_MS));
 }
 
-/** A script that is replayed from Redis must not fail. */
-const isClientsScript = ({ isInScript, isFromSource, user }: WriteSet): boolean =>
-  isInScript && !isFromSource && user?.knowsRealNames !== true;
+/** Whether the command is in a client's transaction or script. One that is replayed from Redis must not fail. */
+const isClientsPart = ({ isPart, isFromSource, user }: WriteSet): boolean =>
+  isPart && !isFromSource && user?.knowsRealNames !== true;
 
 /**
  * Builds a temporary index over all documents, for a transaction or script that searches an index it has just created.
  */
-function fromDocuments(
-  { writeSet, host }: Call,
-  { definition, record }: Target,
-  { committed, changed, isLate }: AllKeys,
-): Moment {
-  const isOthers = isClientsScript(writeSet) && host.predates(writeSet, definition.name, record);
-  let keysLeft = isOthers ? SCRIPT_KEYS_MAX : Infinity;
+function fromDocuments(call: Call, target: Target, { committed, changed, isLate }: AllKeys): Moment {
+  const { writeSet, host } = call;
+  const { definition } = target;
+  const left = allowanceFor(call, target);
   const all: Changed = new KeyMap();
   const memory = new MemoryAccount(host.state.pool);
   try {
     for (const [key, entry] of committed.entriesIn(writeSet.databaseMap.stored(0), 0)) {
       if (isLate()) throw TOO_SLOW;
-      if ((keysLeft -= 1) < 0) throw NOT_BUILT;
-      if (!entry.isCollection || changed.has(key) || !covers(definition, nameOf(key))) continue;
+      if ((left.keys -= 1) < 0) throw NOT_BUILT;
+      if (!isOfKeyType(entry, definition) || changed.has(key) || !covers(definition, nameOf(key))) continue;
+      if ((left.documents -= 1) < 0) throw NOT_BUILT;
       memory.take(bytesOfEffect({ kind: 'put', key, ...entry }));
       all.set(key, entry);
     }
@@ -119,10 +126,19 @@ function fromDocuments(
   return new Moment(new Contents(definition, host.state.pool), writeSet, all);
 }
 
+function allowanceFor(
+  { writeSet, host }: Call,
+  { definition, record }: Target,
+): { keys: number; documents: number } {
+  if (!isClientsPart(writeSet)) return { keys: Infinity, documents: Infinity };
+  const isOthers = writeSet.isInScript && host.predates(writeSet, definition.name, record);
+  return { keys: isOthers ? SCRIPT_KEYS_MAX : Infinity, documents: TEMPORARY_DOCUMENTS_MAX };
+}
+
 export function jobOf(
   host: SearchHost,
   moment: Moment,
-  { target, settings, timeoutMs = settings.timeoutMs, query }: Querying,
+  { settings, timeoutMs = settings.timeoutMs, query }: Omit<Querying, 'target'>,
 ): Job {
   const memory = new MemoryAccount(host.state.pool);
   let frozen: ReturnType<SearchHost['freeze']> | undefined;
@@ -137,7 +153,8 @@ export function jobOf(
     close() {
       memory.close();
       frozen?.close();
-      if (target.index === undefined) moment.contents.memory.close();
+      // Only a temporary index is searched without a build.
+      if (!moment.contents.isFilled) moment.contents.memory.close();
     },
   };
 }

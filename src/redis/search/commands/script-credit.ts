@@ -1,4 +1,4 @@
-/** The time that all scripts together may spend on index builds, during which other clients wait. */
+/** The time that all scripts and transactions together may spend on index builds, during which other clients wait. */
 
 const CREDIT_MS_MAX = 500;
 

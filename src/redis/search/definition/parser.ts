@@ -145,7 +145,7 @@ function withFields(before: Definition, args: Arguments): Definition {
   return definition;
 }
 
-const isIndexedText = ({ kind, flags }: Field): boolean => kind === 'TEXT' && !flags.has('NOINDEX');
+export const isIndexedText = ({ kind, flags }: Field): boolean => kind === 'TEXT' && !flags.has('NOINDEX');
 
 /**
  * Like RediSearch, validates only the paths of vector fields and of indexed text fields with an alias. Any other

@@ -50,3 +50,7 @@ export const stringIn = ({ text }: Token): string =>
   text.slice(1, -1).replace(/\\(?=[\t-\r -/:-@[-`{-~])/g, '');
 
 export const numberIn = ({ text }: Token): number => Number(text.replace('inf', 'Infinity'));
+
+/** The names that an expression reads with `@`. */
+export const propertiesIn = (source: string): readonly string[] =>
+  [...tokensOf(source)].flatMap(({ kind, text }) => (kind === 'property' ? [text] : []));

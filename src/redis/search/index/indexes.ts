@@ -8,7 +8,7 @@
  * background (`work`), and at the latest before a search (`catchUp`). An index that fails or does not fit in memory is
  * *unloaded*: it loses its contents, and refuses searches until it is rebuilt.
  *
- * One table scan (a pass) builds all unbuilt indexes. Only a storage error may stop the slave or fail a write. Any
+ * Table scans build the unbuilt indexes (`builds.ts`). Only a storage error may stop the slave or fail a write. Any
  * other error would recur on the same data, and so would stop every replica.
  */
 import { fault } from '../../../common/fault.ts';
@@ -22,9 +22,10 @@ import type { ReadView } from '../../keyspace/write-set.ts';
 import { commandIn } from '../catalog.ts';
 import { parseDefinition } from '../definition/parser.ts';
 import { IndexMemory } from './index-memory.ts';
-import { Pass } from './pass.ts';
+import type { Pass } from './pass.ts';
 import { covers, PrefixTree } from './prefix-tree.ts';
 import { SearchIndex } from './search-index.ts';
+import { Builds } from './builds.ts';
 
 export interface IndexSource {
   /** A live view of the committed data, which ignores expiry times. */
@@ -81,27 +82,33 @@ export class Indexes {
   readonly #memory: IndexMemory;
   readonly #tree = new PrefixTree<SearchIndex>();
   readonly #busy = new Set<SearchIndex>();
-  readonly #unbuilt = new Set<SearchIndex>();
+  readonly #unbuilt: Builds;
   readonly #unloaded = new Set<SearchIndex>();
-  #pass: Pass | undefined;
+  /** For each former index, the one that replaces it. Former indexes are in `#tree` and `#busy`, but not in `byName`. */
+  readonly #replacements = new Map<SearchIndex, SearchIndex>();
   #reviewAt = -Infinity;
 
   constructor(source: IndexSource) {
     this.#source = source;
+    this.#unbuilt = new Builds(() => source.scan());
     this.#memory = new IndexMemory(this.byName, source.bytesMax, OVER_LIMIT);
   }
 
   get hasWork(): boolean {
-    return this.#busy.size > 0 || this.#unbuilt.size > 0;
+    return this.#busy.size > 0 || !this.#unbuilt.isEmpty;
   }
 
   /** Creates or replaces an index from its stored definition. Drops the index if `record` is undefined. */
   define(name: string, record: Buffer | undefined, isNew = false): void {
     const old = this.byName.get(name);
-    if (old !== undefined) this.#drop(old);
+    const index = record && new SearchIndex(parseDefinition(commandIn(record)), record, this.#memory.pool);
+    const former = index && old?.formerFor(index.definition);
+    for (const one of [old?.former, old]) if (one !== undefined && one !== former) this.#drop(one);
+    this.byName.delete(name);
     this.#memory.noteDefinition();
-    if (record === undefined) return;
-    const index = new SearchIndex(parseDefinition(commandIn(record)), record, this.#memory.pool);
+    if (index === undefined) return;
+    if (former !== undefined) this.#replacements.set(former, index);
+    index.former = former;
     index.isNew = isNew;
     this.byName.set(name, index);
     this.#tree.add(index);
@@ -145,7 +152,8 @@ export class Indexes {
       if (index.hasWork) this.#busy.add(index);
     }
     const isBuildLate = sliceTimer();
-    while (this.#unbuilt.size > 0 && !isBuildLate()) this.#build();
+    while (!this.#unbuilt.isEmpty && !isBuildLate()) this.#build();
+    this.#unbuilt.endTurn();
   }
 
   /**
@@ -158,7 +166,7 @@ export class Indexes {
     checkLoaded(index);
     // The backlog may overflow the memory, and so cause another build.
     do {
-      while (this.#unbuilt.has(index) && !isLate()) this.#build();
+      while (this.#unbuilt.has(index) && !isLate()) this.#build(index);
       this.#workOn(
         index,
         () => index.isCurrent || !index.hasWork,
@@ -175,7 +183,7 @@ export class Indexes {
   /** The progress of the index's build, from 0 to 1. Undefined if the index is not being built. */
   progressOf(index: SearchIndex): number | undefined {
     if (!this.#unbuilt.has(index) || index.unloaded !== undefined) return undefined;
-    return this.#pass?.filling.has(index) === true ? this.#pass.progress : 0;
+    return this.#unbuilt.passOf(index)?.progress ?? 0;
   }
 
   /** Schedules a rebuild of unloaded indexes that might now fit in memory. Must be called periodically. */
@@ -216,6 +224,7 @@ export class Indexes {
 
   #establish(index: SearchIndex): void {
     index.isEstablished = true;
+    if (index.former !== undefined) this.#drop(index.former);
     if (index.shortage === undefined) return;
     this.#memory.trials.delete(index);
     this.#unloaded.delete(index);
@@ -225,20 +234,18 @@ export class Indexes {
     this.#source.onLoadChange?.(index.definition.name, true);
   }
 
-  /** Indexes the next key of the table scan. */
-  #build(): void {
+  /** Indexes the next key of a table scan, if possible of the one that fills `wanted`. */
+  #build(wanted?: SearchIndex): void {
     noteProgress();
-    const pass = (this.#pass ??= new Pass(this.#source.scan(), this.#unbuilt));
+    const pass = this.#unbuilt.nextPass(wanted);
+    if (pass === undefined) return;
     const { stemming } = pass;
     if (stemming !== undefined) {
       stemming.contents.refreshNext(this.#source.committed);
       return this.#check(stemming);
     }
-    // Discard the pass if the scan throws, because its iterator would then appear to be finished.
-    this.#pass = undefined;
-    const name = pass.filling.size === 0 ? undefined : pass.advance();
+    const name = this.#unbuilt.advance(pass);
     if (name === undefined) return this.#endPass(pass);
-    this.#pass = pass;
     pass.covering = this.covering(name);
     for (const index of pass.covering) {
       pass.offerTo(index, this.#source.committed);
@@ -270,6 +277,12 @@ export class Indexes {
 
   #makeRoom(overdraftShare = 0): void {
     if (this.#memory.pool.bytes <= (1 + overdraftShare) * this.#source.bytesMax) return;
+    // Former indexes give way to all others, except trials.
+    if (this.#replacements.size > 0) {
+      for (const index of [...this.#memory.trials, ...this.#replacements.keys()])
+        if (this.#memory.freeBytes < 0) this.#shrink(index);
+      if (this.#memory.freeBytes >= 0) return;
+    }
     for (const index of this.#memory.oversized()) this.#shrink(index);
     for (const index of this.#memory.dueRebuilds()) this.#reset(index, undefined);
     for (const victim of this.#memory.victims()) this.#shrink(victim);
@@ -288,6 +301,8 @@ export class Indexes {
   }
 
   #reset(index: SearchIndex, unloaded: Refusal | undefined): void {
+    if (this.#replacements.has(index)) return this.#drop(index);
+    if (index.former !== undefined) this.#drop(index.former);
     this.#forget(index);
     index.reset();
     index.unloaded = unloaded;
@@ -297,9 +312,11 @@ export class Indexes {
   #drop(index: SearchIndex): void {
     this.#memory.noteDrop(index);
     this.#forget(index);
-    index.close();
+    index.drop();
     this.#tree.delete(index);
-    this.byName.delete(index.definition.name);
+    const replacement = this.#replacements.get(index);
+    if (replacement !== undefined) replacement.former = undefined;
+    this.#replacements.delete(index);
   }
 
   #forget(index: SearchIndex): void {
@@ -308,6 +325,5 @@ export class Indexes {
     this.#unloaded.delete(index);
     this.#memory.trials.delete(index);
     this.#reviewAt = -Infinity;
-    this.#pass?.filling.delete(index);
   }
 }

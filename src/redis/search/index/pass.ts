@@ -1,10 +1,12 @@
-/** One scan of a table, which fills the contents of all indexes that were unbuilt when it began. */
+/** One scan of a table, which fills the contents of the indexes that it began with. */
 import { type Key, nameOf, SLOTS } from '../../../common/ids.ts';
 import { slotOf } from '../../../common/slot.ts';
 import type { Entry } from '../../keyspace/entry.ts';
 import type { ReadView } from '../../keyspace/write-set.ts';
 import { isOfKeyType } from './documents.ts';
 import type { SearchIndex } from './search-index.ts';
+
+const LONG_PASS_KEYS = 1_000;
 
 export class Pass {
   /** The indexes that this pass fills. One that is reset must be removed, and waits for the next pass. */
@@ -13,10 +15,16 @@ export class Pass {
   covering: readonly SearchIndex[] = [];
   readonly #entries: Iterator<readonly [Key, Entry]>;
   #current: { readonly name: Key; readonly entry: Entry } | undefined;
+  #indexedKeys = 0;
 
   constructor(entries: Iterable<readonly [Key, Entry]>, indexes: Iterable<SearchIndex>) {
     this.#entries = entries[Symbol.iterator]();
     this.filling = new Set(indexes);
+  }
+
+  /** Whether indexing may take much more of the pass's time than the scan does. */
+  get isLong(): boolean {
+    return this.#indexedKeys >= LONG_PASS_KEYS;
   }
 
   /** From 0 to 1. */
@@ -40,7 +48,8 @@ export class Pass {
   offerTo(index: SearchIndex, committed: ReadView): void {
     if (this.#current === undefined || !this.filling.has(index)) return;
     const { name, entry } = this.#current;
-    if (index.contents.listsKeys || isOfKeyType(entry, index.definition))
-      index.contents.fill(name, committed);
+    if (!index.contents.listsKeys && !isOfKeyType(entry, index.definition)) return;
+    this.#indexedKeys += 1;
+    index.contents.fill(name, committed);
   }
 }

@@ -12,6 +12,7 @@ import type { Failures } from '../definition/info.ts';
 import type { IndexingFailure } from '../fields/field-indexes.ts';
 import type { MemoryPool } from '../memory.ts';
 import { Contents } from './contents.ts';
+import { isExtension } from '../definition/extension.ts';
 
 /** The number of compaction steps for each changed key that is indexed, so that a compaction outpaces the writers. */
 const COMPACTION_STEPS = 3;
@@ -45,6 +46,8 @@ export class SearchIndex {
   /** The definition in its stored form. */
   readonly record: Buffer;
   contents: Contents;
+  /** The index from before FT.ALTER. It is kept up to date until this one is established, if memory allows. */
+  former: SearchIndex | undefined;
   /**
    * The error that searches get while the index is unloaded, after an internal error or for lack of memory. Its
    * contents stay empty then, except during a trial (`index-memory.ts`).
@@ -73,6 +76,7 @@ export class SearchIndex {
   readonly fieldFailures = new Map<number, Failures>();
   readonly #pool: MemoryPool;
   #compaction: Compaction | undefined;
+  #isDropped = false;
 
   constructor(definition: Definition, record: Buffer, pool: MemoryPool) {
     this.definition = definition;
@@ -114,7 +118,14 @@ export class SearchIndex {
     return this.contents.isFilled && (this.contents.backlog > 0 || this.#compaction !== undefined);
   }
 
+  /** The built index that can answer queries while this one is replaced by one of the given definition. */
+  formerFor(definition: Definition): SearchIndex | undefined {
+    const built = this.former ?? this;
+    return built.isEstablished && isExtension(definition, built.definition) ? built : undefined;
+  }
+
   mark(name: Key, isCollection: boolean): void {
+    if (this.#isDropped) return;
     this.contents.mark(name, isCollection);
     this.#compaction?.next.mark(name, isCollection);
     this.newMarks += 1;
@@ -146,7 +157,9 @@ export class SearchIndex {
 
   /** Starts again with empty contents. */
   reset(): void {
-    this.close();
+    this.contents.memory.close();
+    this.#compaction?.next.memory.close();
+    this.#compaction = undefined;
     this.isNew = false;
     this.isEstablished = false;
     this.failures = undefined;
@@ -154,10 +167,10 @@ export class SearchIndex {
     this.contents = this.#counting(new Contents(this.definition, this.#pool));
   }
 
-  close(): void {
-    this.contents.memory.close();
-    this.#compaction?.next.memory.close();
-    this.#compaction = undefined;
+  /** A loop or a command may still hold a former index that is dropped for its memory. It stays empty and unbuilt. */
+  drop(): void {
+    this.reset();
+    this.#isDropped = true;
   }
 
   #compact({ next, ids }: Compaction, committed: ReadView): void {

@@ -1,0 +1,86 @@
+/**
+ * While FT.ALTER builds an index anew, the former index answers the commands that use none of the added fields
+ * (protocol, Q10).
+ */
+import { Refusal } from '../../keyspace/refusal.ts';
+import { parseAggregate, type Step } from '../aggregation/request.ts';
+import type { Definition, Field } from '../definition/definition.ts';
+import { isIndexedText } from '../definition/parser.ts';
+import { propertiesIn } from '../expressions/lexer.ts';
+import type { SearchIndex } from '../index/search-index.ts';
+import { childrenOf, type Query } from '../query/query.ts';
+import type { QueryRequest } from '../results/query-options.ts';
+import { parseSearch } from '../results/search-request.ts';
+import type { Call } from './call.ts';
+import { settingsOf } from './config.ts';
+import type { Target } from './target.ts';
+
+/** The index that answers the command. Undefined if there is none for a definition that is not committed yet. */
+export function answeringIndexOf(call: Call, { index, definition }: Target): SearchIndex | undefined {
+  const former =
+    index === undefined
+      ? call.host.indexesFor(call.writeSet)?.byName.get(definition.name)?.formerFor(definition)
+      : index.former;
+  if (former === undefined) return index;
+  try {
+    return usesAny(call, definition, definition.fields.slice(former.definition.fields.length))
+      ? index
+      : former;
+  } catch (error) {
+    // A transaction's command is looked at before the transaction begins, and may be valid when its turn comes.
+    if (error instanceof Refusal) return index;
+    throw error;
+  }
+}
+
+function usesAny(call: Call, definition: Definition, fields: readonly Field[]): boolean {
+  const names = new Set<string | undefined>(fields.map(({ name }) => name));
+  if (call.name === 'ft.search') {
+    const request = parseSearch(call.args, definition, settingsOf(call.writeSet));
+    const shown = request.content?.properties.map(({ source }) => source) ?? [];
+    return (
+      [request.sortBy?.name, ...shown].some((name) => names.has(name)) ||
+      searchesAny(request, definition, fields)
+    );
+  }
+  if (call.name === 'ft.aggregate') {
+    const request = parseAggregate(call.args, definition, settingsOf(call.writeSet));
+    return (
+      request.steps.flatMap(namesIn).some((name) => names.has(name)) ||
+      searchesAny(request, definition, fields)
+    );
+  }
+  if (call.name === 'ft.tagvals') return names.has(call.args[2]?.toString('latin1'));
+  // FT.DROPINDEX DD needs all fields: it must spare a document that an added field keeps out of the index.
+  return !['ft.info', 'ft.get', 'ft.mget'].includes(call.name);
+}
+
+/** A word without `@field:` or INFIELDS is searched in all text fields. */
+function searchesAny(
+  { query, matchOptions }: QueryRequest,
+  { options }: Definition,
+  fields: readonly Field[],
+): boolean {
+  const wanted = new Set(fields);
+  const within = (texts: readonly Field[], named: readonly Field[] | undefined): readonly Field[] =>
+    named === undefined || options.has('NOFIELDS') ? texts : named.filter((field) => texts.includes(field));
+  const searches = (node: Query, outer: readonly Field[]): boolean => {
+    const texts = within(outer, node.textFields);
+    if ('text' in node) return texts.length > 0;
+    return (
+      ('field' in node && wanted.has(node.field)) || childrenOf(node).some((child) => searches(child, texts))
+    );
+  };
+  return searches(query, within(fields.filter(isIndexedText), matchOptions.textFields));
+}
+
+function namesIn(step: Step): readonly string[] {
+  if ('expression' in step) return propertiesIn(step.expression);
+  if (step.kind === 'arrange') return step.keys?.map(({ name }) => name) ?? [];
+  if (step.kind === 'load')
+    return step.properties === 'all' ? [] : step.properties.map(({ source }) => source);
+  return [
+    ...step.names,
+    ...step.reductions.flatMap(({ args }) => args.map((word) => word.replace(/^@/, ''))),
+  ];
+}

@@ -1,0 +1,86 @@
+/**
+ * FT.INFO waits until the index is built, since applications derive new key names from `num_docs`, and a partial count
+ * would make them reuse names. It reports the progress instead for a new index over many existing documents, and after
+ * FT.ALTER, when the former index has the count (protocol, Q10).
+ */
+import type { Reply } from '../../../common/reply.ts';
+import { NOT_BUILT } from '../../keyspace/refusal.ts';
+import { infoOf } from '../definition/info.ts';
+import { Contents } from '../index/contents.ts';
+import { Moment } from '../index/moment.ts';
+import type { SearchIndex } from '../index/search-index.ts';
+import type { Snapshot } from '../index/snapshot.ts';
+import type { Work } from '../work.ts';
+import type { Call, SearchCommand } from './call.ts';
+import { settingsOf } from './config.ts';
+import { CURSORS_MAX } from './cursors.ts';
+import { noteUse } from './queries.ts';
+import { jobOf, momentOf } from './querying.ts';
+import { runJob } from './running.ts';
+import { queried, type Target } from './target.ts';
+
+/** With so many documents that are older than their index, RediSearch's `num_docs` is incomplete for a while, too. */
+const LONG_BUILD_DOCUMENTS = 1_000;
+
+const showsProgress = ({ isNew, contents }: SearchIndex): boolean =>
+  isNew && contents.live.count >= LONG_BUILD_DOCUMENTS;
+
+export const ftInfo: SearchCommand = (call) => {
+  const target = queried(call, 'Unknown index name');
+  try {
+    return countedInfo(call, target);
+  } catch (error) {
+    if (error !== NOT_BUILT || !hasCreated(call, target)) throw error;
+    const empty = new Contents(target.definition, call.host.state.pool);
+    return infoReply(call, target, empty, { documents: 0, progress: 0 });
+  }
+};
+
+/** Whether the index was created by the command's own transaction or script. */
+const hasCreated = ({ host, writeSet }: Call, { definition: { name }, record }: Target): boolean =>
+  host.state.created.has(name) && !host.predates(writeSet, name, record);
+
+function countedInfo(call: Call, target: Target): Reply {
+  const { host, writeSet } = call;
+  const { index } = target;
+  const moment = momentOf(call, target);
+  const progress = index && host.indexesFor(writeSet)?.progressOf(index);
+  if (!(moment instanceof Moment)) {
+    if (index === undefined || progress === undefined || !showsProgress(index)) return moment;
+    return infoReply(call, target, index.contents, { documents: index.contents.live.count, progress });
+  }
+  const { contents } = moment;
+  const isBuildDue = index === undefined && contents.isFilled;
+  function* query({ count }: Snapshot): Work<Reply> {
+    return infoReply(call, target, contents, { documents: count, progress: isBuildDue ? 0 : progress });
+  }
+  return runJob(call, jobOf(host, moment, { settings: settingsOf(writeSet), timeoutMs: 0, query }));
+}
+
+function infoReply(
+  {
+    host: {
+      state: { cursors },
+    },
+  }: Call,
+  target: Target,
+  { fields, end, memory }: Contents,
+  counts: { readonly documents: number; readonly progress: number | undefined },
+): Reply {
+  noteUse(target);
+  const { definition, index } = target;
+  const { uses = 1, dialects = new Set<number>(), failures, fieldFailures = new Map() } = index ?? {};
+  return infoOf(definition, {
+    rows: end,
+    bytes: memory.bytes,
+    indexingMs: 0,
+    uses,
+    dialects,
+    cursors: { ofIndex: cursors.countOf(definition.name), ofIndexMax: CURSORS_MAX, all: cursors.size },
+    failures,
+    fieldFailures,
+    isOutOfMemory: false,
+    ...fields.figures,
+    ...counts,
+  });
+}

@@ -1,0 +1,20 @@
+/** Recognizes a definition that is another one with more fields, as after FT.ALTER. */
+import { encodeCommand } from '../../protocol/writer.ts';
+import { propertiesIn } from '../expressions/lexer.ts';
+import type { Definition } from './definition.ts';
+import { wordsOf } from './words.ts';
+
+/** MAXTEXTFIELDS has no effect, and FT.ALTER may set it. */
+const formOf = (definition: Definition): Buffer =>
+  encodeCommand(wordsOf({ ...definition, options: new Set([...definition.options, 'MAXTEXTFIELDS']) }));
+
+/** Whether an index of `before` has all documents of `after`, with the same values in the fields that it has. */
+export function isExtension(after: Definition, before: Definition): boolean {
+  const { length } = before.fields;
+  // A FILTER reads a name that is not in the schema from the hash field of that name.
+  const filtered = new Set(propertiesIn(after.filter ?? ''));
+  return (
+    formOf({ ...after, fields: after.fields.slice(0, length) }).equals(formOf(before)) &&
+    after.fields.slice(length).every(({ name, identifier }) => name === identifier || !filtered.has(name))
+  );
+}

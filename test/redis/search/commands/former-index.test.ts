@@ -1,0 +1,109 @@
+import { expect } from 'chai';
+
+import { indexReportsOf } from '../../../../src/slave/search/reports.ts';
+import { SearchingSlave } from '../../../slave/search/searching-slave.ts';
+
+const COUNT = 'FT.SEARCH i * LIMIT 0 0';
+const ALTER = 'FT.ALTER i SCHEMA ADD n AS m NUMERIC SORTABLE u TEXT g TAG INDEXMISSING';
+const LATER = ['HSET d:new n 1000 t old u new g x', 'DEL d:1', 'DEL d:2'];
+
+/** A slave whose index `i` over 600 documents is built, and takes many turns to build again. */
+function built({ head = '', indexMemoryBytes = Infinity } = {}): SearchingSlave {
+  const slave = new SearchingSlave({ sliceSteps: 5, indexMemoryBytes });
+  slave.write(...Array.from({ length: 600 }, (_, n) => `HSET d:${n} n ${n} t t${n} u u${n} g g${n % 2} k k`));
+  slave.say(`FT.CREATE i PREFIX 1 d: ${head}SCHEMA n NUMERIC t TEXT k TAG`, COUNT);
+  return slave;
+}
+
+const isBuilt = (slave: SearchingSlave): boolean => slave.indexNamed('i').isEstablished;
+
+function finish(slave: SearchingSlave): void {
+  for (let turn = 0; turn < 1_000 && !isBuilt(slave); turn += 1) slave.turn();
+  expect([isBuilt(slave), slave.indexNamed('i').former]).to.deep.equal([true, undefined]);
+}
+
+const ANSWERED = [
+  COUNT,
+  'FT.SEARCH i @n:[999\t1000]',
+  'FT.SEARCH i @t:old HIGHLIGHT',
+  'FT.SEARCH i old INFIELDS 1 t RETURN 1 n',
+  'FT.AGGREGATE i @t:old LOAD 1 n APPLY @n+1 AS more',
+  'FT.TAGVALS i k',
+  'FT.GET i d:new',
+];
+
+const WAITING = [
+  'FT.SEARCH i new',
+  'FT.SEARCH i -u59* LIMIT 0 0',
+  'FT.SEARCH i @t|u:u7',
+  'FT.SEARCH i @g:{x}',
+  'FT.SEARCH i ismissing(@g) DIALECT 2',
+  'FT.SEARCH i * FILTER m 7 7',
+  'FT.SEARCH i * SORTBY m DESC NOCONTENT',
+  'FT.SEARCH i @t:old RETURN 1 m',
+  'FT.AGGREGATE i @t:old LOAD 1 @m',
+  'FT.AGGREGATE i @t:old FILTER @m>1',
+  'FT.AGGREGATE i * SORTBY 1 @m',
+  'FT.AGGREGATE i @t:old GROUPBY 1 @g',
+  'FT.AGGREGATE i * GROUPBY 0 REDUCE MAX 1 m',
+  'FT.TAGVALS i g',
+];
+
+describe('the build after FT.ALTER', () => {
+  for (const line of [...ANSWERED, ...WAITING])
+    it(`${WAITING.includes(line) ? 'holds back' : 'lets through'} ${line}, with the reply of the built index`, () => {
+      for (const lines of [[line], ['MULTI', line, 'EXEC']]) {
+        const slave = built();
+        slave.write(ALTER, ...LATER);
+        const replies = slave.say(...lines);
+        expect(replies.at(-1)).to.match(/^\*\d+ [^-]/);
+        expect(isBuilt(slave)).to.equal(WAITING.includes(line));
+        finish(slave);
+        expect(replies).to.deep.equal(slave.say(...lines));
+      }
+    });
+
+  it('lets FT.INFO show its progress beside the full count, also in the same transaction and after another FT.ALTER', () => {
+    const slave = built();
+    const own = slave.say('MULTI', ALTER, ...LATER, 'FT.INFO i', 'EXEC').at(-1);
+    const later = slave.say('FT.ALTER i SCHEMA ADD z TAG', 'FT.INFO i')[1];
+    for (const info of [own, later]) expect(info).to.match(/INDEXMISSING.*num_docs :599 .* indexing :1/);
+    expect(slave.indexNamed('i').former.bytes).to.be.above(0);
+    finish(slave);
+    expect(slave.say('FT.INFO i')[0]).to.match(/num_docs :599 .* indexing :0/);
+  });
+
+  it('holds back a search whose FILTER reads an added field, or whose index has NOFIELDS', () => {
+    expect(built({ head: 'FILTER @m<3 ' }).say(ALTER, COUNT)[1]).to.equal('*1 :3');
+    expect(built({ head: 'NOFIELDS ' }).say(ALTER, 'FT.SEARCH i @t:u7 NOCONTENT')[1]).to.equal('*2 :1 d:7');
+  });
+
+  it('holds back DD, which spares the documents that an added field rejects', () => {
+    expect(built().say('FT.ALTER i SCHEMA ADD u NUMERIC', 'FT.DROPINDEX i DD', 'DBSIZE')[2]).to.equal(':600');
+  });
+
+  it('is not mistaken for that of another index of the same name', () => {
+    const create = 'FT.CREATE i PREFIX 1 d:59 SCHEMA n NUMERIC t TEXT k TAG u TAG';
+    const replies = built().say('MULTI', 'FT.DROPINDEX i', create, COUNT, 'EXEC', COUNT);
+    expect(replies.slice(-2)).to.deep.equal(['*3 +OK +OK *1 :11', '*1 :11']);
+  });
+
+  it('takes the memory of the former index if both do not fit, again and again', () => {
+    const slave = built({ indexMemoryBytes: 1.3 * indexReportsOf(built().state)[0].bytes });
+    slave.state.config.onIndexLoadChange = () => expect.fail('the index is unloaded');
+    for (const name of ['x', 'y', 'z']) {
+      slave.write(`FT.ALTER i SCHEMA ADD ${name} TAG`);
+      while (slave.indexNamed('i').former !== undefined) slave.turn();
+      expect(isBuilt(slave)).to.equal(false);
+      expect(slave.say(COUNT)).to.deep.equal(['*1 :600']);
+    }
+  });
+
+  it('leaves nothing behind when the index is dropped', () => {
+    const slave = built();
+    slave.write(ALTER);
+    slave.write('FT.DROPINDEX i');
+    const { indexes } = slave.state.replicas[0].table.search;
+    expect([indexes.covering('d:1'), indexes.hasWork]).to.deep.equal([[], false]);
+  });
+});
