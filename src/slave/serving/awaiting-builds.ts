@@ -13,6 +13,12 @@ const ALIASING = ['ft.aliasadd', 'ft._aliasaddifnx', 'ft.aliasupdate'];
 
 const QUESTION = Buffer.from(IS_BUILDING);
 
+/**
+ * After FT.ALTER, each attempt parses the queries to see whether the former index can answer them. A transaction with
+ * more bytes of queries than this waits for the build instead.
+ */
+const PARSED_BYTES_MAX = 128 << 10;
+
 /** The index whose contents a search command needs, or which it lets later commands reach by an alias. */
 function indexNeededBy({ spec, args: [, first, second = EMPTY] }: Queued): Buffer | undefined {
   const { name } = spec;
@@ -27,10 +33,13 @@ function indexNeededBy({ spec, args: [, first, second = EMPTY] }: Queued): Buffe
 export const awaitingBuilds =
   (commands: readonly Queued[], transaction: Write): Write =>
   (args, writeSet) => {
+    let bytes = 0;
     const isBuilding = (command: Queued): boolean => {
       noteProgress();
       const name = command.spec.group === 'search' ? indexNeededBy(command) : undefined;
-      return name !== undefined && writeSet.search([QUESTION, name, ...command.args]) === 1;
+      if (name === undefined) return false;
+      for (const { length } of command.args) bytes += length;
+      return writeSet.search([QUESTION, name, ...(bytes > PARSED_BYTES_MAX ? [] : command.args)]) === 1;
     };
     return writeSet.holdsAll === true && commands.some(isBuilding)
       ? notingWait(writeSet, interimReply('wait'))

@@ -49,10 +49,13 @@ function change(scripts: Functions, { args }: Queued): Reply {
   return OK;
 }
 
+/** RediSearch's errors about the LIMIT option of a query begin with the same word as Piazza's limits. */
+const OWN_LIMIT = /^LIMIT (?!requires two arguments|needs two numeric arguments|exceeds maximum of)/;
+
 /** Aborts the transaction if it has hit a limit. All its commands share one script time limit (L4). */
 function checkOutcome(reply: Reply, isLate: () => boolean): void {
   if (isLate()) throw TOO_SLOW;
   // Abort on a Piazza-specific limit, since later commands assume that this one ran as in Redis. For example, a DEL
   // after a failed LRANGE would lose the data.
-  if (reply instanceof Failure && reply.text.startsWith('LIMIT ')) throw new Refusal(reply);
+  if (reply instanceof Failure && OWN_LIMIT.test(reply.text)) throw new Refusal(reply);
 }

@@ -214,4 +214,27 @@ describe('a transaction that creates an index over many documents', () => {
     expect(slave.say('MULTI', create('i'), 'FT.INFO i', 'EXEC')[3]).to.match(/num_docs :0 .* indexing :1/);
     expect(slave.say(count('i'))).to.deep.equal(['*1 :10001']);
   });
+
+  it('leaves FT.INFO of the older index exact if it is undone', () => {
+    const slave = new SearchingSlave({ sliceSteps: 200 });
+    slave.say(...documents(10_001), create('i'), count('i'));
+    const again = ['MULTI', 'FT.DROPINDEX i', 'FT.CREATE i SCHEMA t TAG', count('i'), 'EXEC'];
+    expect(slave.say(...again)[4]).to.match(/^-LIMIT/);
+    slave.say('SELECT 1', ...documents(2_000));
+    expect(slave.say('SWAPDB 0 1', 'FT.INFO i')[1]).to.include('num_docs :2000 ');
+  });
+});
+
+describe('a transaction whose search has a bad LIMIT option', () => {
+  for (const option of ['LIMIT 0', 'LIMIT 0 x', 'LIMIT 0 99999999'])
+    it(`keeps its writes, with ${option}`, () => {
+      const replies = new SearchingSlave().say(
+        create('i'),
+        'MULTI',
+        'INCR n',
+        `FT.SEARCH i * ${option}`,
+        'EXEC',
+      );
+      expect(replies[4]).to.match(/^\*2 :1 -LIMIT/);
+    });
 });

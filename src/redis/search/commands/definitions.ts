@@ -54,7 +54,9 @@ export const ftCreate: SearchCommand = (call) => {
   define(call, definition);
   const { created } = call.host.state;
   if (created.size >= CREATED_MAX) created.clear();
-  created.add(definition.name);
+  // The creation may be rolled back, and an older index of this name must not pass for a new one then.
+  if (call.host.indexesFor(call.writeSet)?.byName.has(definition.name) === false)
+    created.add(definition.name);
   return OK;
 };
 

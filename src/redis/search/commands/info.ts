@@ -18,9 +18,13 @@ import { noteUse } from './queries.ts';
 import { jobOf, momentOf } from './querying.ts';
 import { runJob } from './running.ts';
 import { queried, type Target } from './target.ts';
+import { SLOTS } from '../../../common/ids.ts';
 
 /** With so many documents that are older than their index, RediSearch's `num_docs` is incomplete for a while, too. */
 const LONG_BUILD_DOCUMENTS = 1_000;
+
+/** The progress of a build that has scanned the table, and still indexes the writes made meanwhile. */
+const CATCHING_UP = 1 - 1 / SLOTS;
 
 const showsProgress = ({ isNew, contents }: SearchIndex): boolean =>
   isNew && contents.live.count >= LONG_BUILD_DOCUMENTS;
@@ -30,15 +34,15 @@ export const ftInfo: SearchCommand = (call) => {
   try {
     return countedInfo(call, target);
   } catch (error) {
-    if (error !== NOT_BUILT || !hasCreated(call, target)) throw error;
+    if (error !== NOT_BUILT || !hasDefined(call, target)) throw error;
     const empty = new Contents(target.definition, call.host.state.pool);
     return infoReply(call, target, empty, { documents: 0, progress: 0 });
   }
 };
 
-/** Whether the index was created by the command's own transaction or script. */
-const hasCreated = ({ host, writeSet }: Call, { definition: { name }, record }: Target): boolean =>
-  host.state.created.has(name) && !host.predates(writeSet, name, record);
+/** Whether the index was defined by the command's own transaction or script, and is not being rebuilt for a SWAPDB. */
+const hasDefined = ({ host, writeSet }: Call, { definition: { name }, record }: Target): boolean =>
+  host.indexesFor(writeSet) !== undefined && !host.predates(writeSet, name, record);
 
 function countedInfo(call: Call, target: Target): Reply {
   const { host, writeSet } = call;
@@ -50,9 +54,10 @@ function countedInfo(call: Call, target: Target): Reply {
     return infoReply(call, target, index.contents, { documents: index.contents.live.count, progress });
   }
   const { contents } = moment;
-  const isBuildDue = index === undefined && contents.isFilled;
+  const isFormer = contents.isFilled && contents !== index?.contents;
+  const reached = index === undefined ? 0 : (progress ?? CATCHING_UP);
   function* query({ count }: Snapshot): Work<Reply> {
-    return infoReply(call, target, contents, { documents: count, progress: isBuildDue ? 0 : progress });
+    return infoReply(call, target, contents, { documents: count, progress: isFormer ? reached : undefined });
   }
   return runJob(call, jobOf(host, moment, { settings: settingsOf(writeSet), timeoutMs: 0, query }));
 }

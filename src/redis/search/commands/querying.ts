@@ -59,6 +59,7 @@ export function momentOf(call: Call, target: Target): Moment | Simple {
   if (index === undefined || indexes === undefined)
     return step === undefined ? fromDocuments(call, target, keys) : again();
   if (!catchUp(call, indexes, index)) {
+    if (index.isDropped) return momentOf(call, target);
     if (step === undefined) throw TOO_SLOW;
     return index.contents.isFilled ? again() : interimReply('wait', step.progress);
   }
@@ -68,7 +69,7 @@ export function momentOf(call: Call, target: Target): Moment | Simple {
 
 /**
  * Whether an index needs more than a slice of work before it can answer a command, or will once its definition or a
- * SWAPDB is committed. The arguments are the name of the index, and then the command.
+ * SWAPDB is committed. The arguments are the name of the index, and then the command, or none for any command.
  */
 export function isBuilding(question: Call): boolean {
   const target = indexByNameOrAlias(question, wordAt(question, 1));
@@ -87,7 +88,7 @@ function catchUp({ host, step, writeSet }: Call, indexes: Indexes, index: Search
   const isSpent = host.state.scriptCredit.meter(host.state.clock);
   // Catching up can itself begin a rebuild.
   const isCurrent = indexes.catchUp(index, () => (!index.isEstablished && isSpent()) || isLate());
-  if (isCurrent || index.isEstablished) return isCurrent;
+  if (isCurrent || index.isEstablished || index.isDropped) return isCurrent;
   throw NOT_BUILT;
 }
 

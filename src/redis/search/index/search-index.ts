@@ -66,6 +66,7 @@ export class SearchIndex {
   newMarks = 0;
   /** Whether the last build has ended, with its backlog, and so has shown that the index fits. */
   isEstablished = false;
+  isDropped = false;
   /** Set from when the index is unloaded until it is complete again. */
   shortage: Shortage | undefined;
   /** The size of the contents when they were built or compacted, and so had no garbage. */
@@ -76,7 +77,6 @@ export class SearchIndex {
   readonly fieldFailures = new Map<number, Failures>();
   readonly #pool: MemoryPool;
   #compaction: Compaction | undefined;
-  #isDropped = false;
 
   constructor(definition: Definition, record: Buffer, pool: MemoryPool) {
     this.definition = definition;
@@ -125,7 +125,7 @@ export class SearchIndex {
   }
 
   mark(name: Key, isCollection: boolean): void {
-    if (this.#isDropped) return;
+    if (this.isDropped) return;
     this.contents.mark(name, isCollection);
     this.#compaction?.next.mark(name, isCollection);
     this.newMarks += 1;
@@ -170,7 +170,7 @@ export class SearchIndex {
   /** A loop or a command may still hold a former index that is dropped for its memory. It stays empty and unbuilt. */
   drop(): void {
     this.reset();
-    this.#isDropped = true;
+    this.isDropped = true;
   }
 
   #compact({ next, ids }: Compaction, committed: ReadView): void {

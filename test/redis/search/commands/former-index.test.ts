@@ -99,6 +99,31 @@ describe('the build after FT.ALTER', () => {
     }
   });
 
+  it('goes on with the new index if a transaction overflows the memory of the former one', () => {
+    const { bytes } = built().indexNamed('i');
+    const slave = built({ indexMemoryBytes: 1.6 * bytes });
+    slave.write('FT.ALTER i SCHEMA ADD z TAG');
+    while (slave.indexNamed('i').bytes < bytes / 2) slave.turn();
+    expect(slave.indexNamed('i').former.bytes).to.equal(bytes);
+    const writes = Array.from({ length: 150 }, (_, n) => `HSET d:${n} n 0`);
+    expect(slave.say('MULTI', ...writes, COUNT, COUNT, 'EXEC').at(-1)).to.match(/ :600 \*1 :600$/);
+    expect(isBuilt(slave)).to.equal(true);
+  });
+
+  it('is not shown as ended while the former index answers', () => {
+    const slave = built();
+    slave.write(ALTER);
+    while (!slave.indexNamed('i').contents.isFilled) slave.turn();
+    expect(slave.slave.say('MULTI', 'FT.INFO i', 'EXEC')[2]).to.include('indexing :1');
+  });
+
+  it('holds back a transaction whose queries are too long to parse at each attempt', () => {
+    const slave = built();
+    slave.write(ALTER);
+    expect(slave.say('MULTI', `FT.SEARCH i @k:{${'k'.repeat(140_000)}}`, 'EXEC')[2]).to.equal('*1 *1 :0');
+    expect(isBuilt(slave)).to.equal(true);
+  });
+
   it('leaves nothing behind when the index is dropped', () => {
     const slave = built();
     slave.write(ALTER);
