@@ -11,7 +11,6 @@ import type { State } from '../state.ts';
 import { freezeTable } from '../tables/frozen-table.ts';
 import { databaseMapOf } from '../tables/tables.ts';
 import { indexesOf, searchStateOf } from './indexing.ts';
-import { definitionKeyOf } from '../../redis/search/catalog.ts';
 
 export class SlaveSearchHost implements SearchHost {
   readonly state: SearchState;
@@ -50,12 +49,6 @@ export class SlaveSearchHost implements SearchHost {
       host.protocol.strongReads !== undefined ||
       (lapsedAt > table.stamp && !keepsExpired(move))
     );
-  }
-
-  predates({ databaseMap }: WriteSet, name: string, record: Buffer): boolean {
-    const view = this.#view;
-    const isSameData = view.databaseMap?.stored(0) === databaseMap.stored(0);
-    return isSameData && view.find(definitionKeyOf(name))?.value.equals(record) === true;
   }
 
   freeze(): ReturnType<SearchHost['freeze']> {

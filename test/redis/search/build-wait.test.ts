@@ -195,33 +195,51 @@ describe('a script that searches an index during its build', () => {
     index.newMarks = 0;
     expect(slave.say(SCRIPT, 'GET n').join()).to.match(REFUSED);
   });
-
-  it('builds a large index that is not committed only if it has defined it', () => {
-    const slave = new SearchingSlave();
-    slave.say(...documents(1_100));
-    expect(slave.say(create('i'), SCRIPT, 'GET n').slice(1).join()).to.match(REFUSED);
-    const own = SCRIPT.replace("'INCR','n'", "'FT.ALTER','i','SCHEMA','ADD','t','TAG'");
-    expect(slave.say(own.replace("'*'", "'-@t:{x}'"))).to.deep.equal(['*1 :1100']);
-  });
 });
 
-describe('a transaction that creates an index over many documents', () => {
-  it('is undone if it searches the index, and sees it unbuilt in FT.INFO', () => {
-    const slave = new SearchingSlave({ sliceSteps: Infinity });
-    slave.write(...documents(10_001));
-    const refused = slave.say('MULTI', create('i'), count('i'), 'EXEC', 'FT._LIST');
-    expect(refused.slice(3).join()).to.match(/^-LIMIT the index is still being built.*,\*0$/);
-    expect(slave.say('MULTI', create('i'), 'FT.INFO i', 'EXEC')[3]).to.match(/num_docs :0 .* indexing :1/);
-    expect(slave.say(count('i'))).to.deep.equal(['*1 :10001']);
+describe('a search of an index that is not committed', () => {
+  const REFUSED = /^-LIMIT the index is still being built/;
+  const script = (call: string): string =>
+    `EVAL ${call}return(redis.call('FT.SEARCH','j','*','LIMIT',0,0)) 0`;
+
+  /** A slave with the index `i`, on which each look at the clock takes so long. */
+  function slow(size: number, lookMs: number): SearchingSlave {
+    const slave = new SearchingSlave({ sliceSteps: 200 });
+    slave.say(...documents(size), 'FT.CREATE i FILTER @m!=-1 SCHEMA n NUMERIC', count('i'));
+    let nowMs = slave.state.search.clock();
+    slave.state.search.clock = () => (nowMs += lookMs);
+    return slave;
+  }
+
+  const exec = (slave: SearchingSlave, ...lines: string[]): string =>
+    slave.say('MULTI', ...lines, 'EXEC').at(-1);
+
+  it('builds it if that is quick, or the database is small', () => {
+    const own = script("redis.call('FT.CREATE','j','SCHEMA','n','NUMERIC');");
+    expect(slow(1_100, 0.05).say(own)).to.deep.equal(['*1 :1100']);
+    expect(slow(1_000, 2).say(own)).to.deep.equal(['*1 :1000']);
   });
 
-  it('leaves FT.INFO of the older index exact if it is undone', () => {
-    const slave = new SearchingSlave({ sliceSteps: 200 });
-    slave.say(...documents(10_001), create('i'), count('i'));
-    const again = ['MULTI', 'FT.DROPINDEX i', 'FT.CREATE i SCHEMA t TAG', count('i'), 'EXEC'];
-    expect(slave.say(...again)[4]).to.match(/^-LIMIT/);
-    slave.say('SELECT 1', ...documents(2_000));
-    expect(slave.say('SWAPDB 0 1', 'FT.INFO i')[1]).to.include('num_docs :2000 ');
+  it('undoes its script or transaction if the build is long, or is repeated often', () => {
+    expect(slow(1_100, 2).say(create('j'), script(''))[1]).to.match(REFUSED);
+    const slave = slow(1_100, 0.05);
+    expect(exec(slave, create('j'), ...Array(20).fill(count('j')))).to.match(REFUSED);
+    expect(slave.say('FT._LIST')).to.deep.equal(['*1 +i']);
+    expect(slave.state.search.pool.bytes).to.equal(0);
+  });
+
+  it('is not charged for the documents of its own transaction', () => {
+    const lines = ['FT.CREATE j PREFIX 1 e: SCHEMA n NUMERIC', ...documents(3_000, 'e:'), count('j')];
+    expect(exec(slow(1_100, 2), ...lines)).to.match(/:3000$/);
+  });
+
+  it('lets FT.INFO count a part only if the name is new', () => {
+    const slave = slow(1_100, 2);
+    expect(exec(slave, 'FT.ALTER i SCHEMA ADD n AS m NUMERIC', 'FT.INFO i')).to.match(REFUSED);
+    expect(exec(slave, 'FT.DROPINDEX i', create('i'), 'FT.INFO i')).to.match(REFUSED);
+    expect(exec(slave, create('j'), 'HSET d:x n 1', 'FT.INFO j')).to.match(/num_docs :1 .* indexing :1/);
+    slave.say('SELECT 1', ...documents(1_200));
+    expect(slave.say('SWAPDB 0 1', 'FT.INFO i')[1]).to.include('num_docs :1200 ');
   });
 });
 

@@ -18,8 +18,6 @@ export interface SearchHost {
    * expiry that is not in the replication log yet.
    */
   isTentative(writeSet: WriteSet): boolean;
-  /** Whether the index was defined, on this data, before the command's transaction or script began. */
-  predates(writeSet: WriteSet, name: string, record: Buffer): boolean;
   /** Takes a snapshot of all data, valid until it is closed. */
   freeze(): ReadView & { close(): void };
 }

@@ -6,8 +6,8 @@ import { invariant } from '../../../common/invariant.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
-import { isStepped, stepIn, IS_BUILDING, interimReply, notingWait } from '../steps.ts';
-import type { SearchCommand, SearchHost } from './call.ts';
+import { isStepped, stepIn, IS_BUILDING, interimReply, notingWait, type Step } from '../steps.ts';
+import { type SearchCommand, type SearchHost, type Call, wordAt } from './call.ts';
 import { ftConfig } from './config.ts';
 import * as definitions from './definitions.ts';
 import { ftDrop } from './dropping.ts';
@@ -15,7 +15,7 @@ import { ftAggregate, ftCursor, ftSearch, ftTagvals } from './queries.ts';
 import { runJob, QUEUED } from './running.ts';
 import { keptWords } from '../../protocol/kept-words.ts';
 import { ftDel, ftGet } from './legacy.ts';
-import { isBuilding } from './querying.ts';
+import { isBuilding, awaitsScan, BUILDING } from './querying.ts';
 import { ftInfo } from './info.ts';
 
 const COMMANDS = new Map<string, SearchCommand>([
@@ -54,8 +54,8 @@ function replyTo(words: readonly Buffer[], writeSet: WriteSet, host: SearchHost)
   const command = COMMANDS.get(name);
   invariant(command !== undefined, 'each row of search has a function');
   const step = writeSet.isPart || !isStepped({ name, group: 'search' }) ? undefined : stepIn(words[1]);
-  if (step?.progress === QUEUED && host.state.jobs.isFull) return interimReply('wait', QUEUED);
   const call = { name, args: words, writeSet, host, step };
+  if (step !== undefined && keepsWaiting(call, step)) return interimReply('wait', step.progress);
   const job = step && host.state.jobs.take(step.progress, writeSet.user?.name);
   if (job !== undefined) return runJob(call, job, step?.progress);
   // Every command but FT.CURSOR, whose rows are already in memory, reads keys that its arguments do not name (protocol,
@@ -65,3 +65,9 @@ function replyTo(words: readonly Buffer[], writeSet: WriteSet, host: SearchHost)
   if (step !== undefined) call.args = keptWords(words.toSpliced(1, 1));
   return command(call);
 }
+
+/** `call.args` still has the step marker before the name of the index. */
+const keepsWaiting = (call: Call, { progress }: Step): boolean =>
+  progress === QUEUED
+    ? call.host.state.jobs.isFull
+    : progress === BUILDING && awaitsScan(call, wordAt(call, 2));

@@ -17,7 +17,7 @@ import { CURSORS_MAX } from './cursors.ts';
 import { noteUse } from './queries.ts';
 import { jobOf, momentOf } from './querying.ts';
 import { runJob } from './running.ts';
-import { queried, type Target } from './target.ts';
+import { queried, type Target, isNewName } from './target.ts';
 import { SLOTS } from '../../../common/ids.ts';
 
 /** With so many documents that are older than their index, RediSearch's `num_docs` is incomplete for a while, too. */
@@ -34,15 +34,13 @@ export const ftInfo: SearchCommand = (call) => {
   try {
     return countedInfo(call, target);
   } catch (error) {
-    if (error !== NOT_BUILT || !hasDefined(call, target)) throw error;
-    const empty = new Contents(target.definition, call.host.state.pool);
-    return infoReply(call, target, empty, { documents: 0, progress: 0 });
+    if (error !== NOT_BUILT || !isNewName(call, target.definition.name)) throw error;
+    // As in RediSearch, the index has only the documents that were written along with its definition.
+    const { host, writeSet } = call;
+    const contents = new Contents(target.definition, host.state.pool);
+    return infoAt(call, target, new Moment(contents, writeSet, writeSet.allKeys().changed), 0);
   }
 };
-
-/** Whether the index was defined by the command's own transaction or script, and is not being rebuilt for a SWAPDB. */
-const hasDefined = ({ host, writeSet }: Call, { definition: { name }, record }: Target): boolean =>
-  host.indexesFor(writeSet) !== undefined && !host.predates(writeSet, name, record);
 
 function countedInfo(call: Call, target: Target): Reply {
   const { host, writeSet } = call;
@@ -56,8 +54,13 @@ function countedInfo(call: Call, target: Target): Reply {
   const { contents } = moment;
   const isFormer = contents.isFilled && contents !== index?.contents;
   const reached = index === undefined ? 0 : (progress ?? CATCHING_UP);
+  return infoAt(call, target, moment, isFormer ? reached : undefined);
+}
+
+function infoAt(call: Call, target: Target, moment: Moment, progress: number | undefined): Reply {
+  const { host, writeSet } = call;
   function* query({ count }: Snapshot): Work<Reply> {
-    return infoReply(call, target, contents, { documents: count, progress: isFormer ? reached : undefined });
+    return infoReply(call, target, moment.contents, { documents: count, progress });
   }
   return runJob(call, jobOf(host, moment, { settings: settingsOf(writeSet), timeoutMs: 0, query }));
 }

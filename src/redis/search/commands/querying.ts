@@ -1,5 +1,5 @@
 /** Gets the index snapshot for a command, or returns an interim reply that asks for a retry (protocol, Q9 to Q12). */
-import { nameOf } from '../../../common/ids.ts';
+import { nameOf, keyIn } from '../../../common/ids.ts';
 import type { Reply, Simple } from '../../../common/reply.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { type AllKeys, type Changed, bytesOfEffect } from '../../keyspace/entry.ts';
@@ -11,7 +11,7 @@ import type { SearchIndex } from '../index/search-index.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { MemoryAccount } from '../memory.ts';
 import type { SearchSettings } from '../settings.ts';
-import { interimReply } from '../steps.ts';
+import { interimReply, interimIn } from '../steps.ts';
 import type { Work } from '../work.ts';
 import { type Call, type SearchHost, wordAt } from './call.ts';
 import type { Job } from './jobs.ts';
@@ -28,11 +28,11 @@ import { isOfKeyType } from '../index/documents.ts';
  */
 const BUILD_SLICE_MS = 0.2;
 
-/** How many keys a script may look at for an index whose definition is not committed yet. */
-const SCRIPT_KEYS_MAX = 1_000;
+/** A temporary index in a database of so many keys needs no credit, so that small programs and tests never lack it. */
+const FREE_KEYS_MAX = 1_000;
 
-/** How many committed documents a transaction or script may index for itself, while all other clients wait. */
-const TEMPORARY_DOCUMENTS_MAX = 10_000;
+/** The `progress` of a query that waits for a build. It is not parsed again before the table scan has ended. */
+export const BUILDING = 'building';
 
 export interface Querying {
   readonly target: Target;
@@ -43,7 +43,13 @@ export interface Querying {
 
 export function runQuery(call: Call, querying: Querying): Reply {
   const moment = momentOf(call, querying.target);
-  return moment instanceof Moment ? runJob(call, jobOf(call.host, moment, querying)) : moment;
+  if (moment instanceof Moment) return runJob(call, jobOf(call.host, moment, querying));
+  return interimIn(moment)?.kind === 'wait' ? interimReply('wait', BUILDING) : moment;
+}
+
+export function awaitsScan(call: Call, name: string): boolean {
+  const index = indexByNameOrAlias(call, name)?.index;
+  return index !== undefined && index.unloaded === undefined && !index.contents.isFilled;
 }
 
 /**
@@ -105,18 +111,25 @@ const isClientsPart = ({ isPart, isFromSource, user }: WriteSet): boolean =>
 /**
  * Builds a temporary index over all documents, for a transaction or script that searches an index it has just created.
  */
-function fromDocuments(call: Call, target: Target, { committed, changed, isLate }: AllKeys): Moment {
-  const { writeSet, host } = call;
-  const { definition } = target;
-  const left = allowanceFor(call, target);
+function fromDocuments(
+  { writeSet, host }: Call,
+  { definition }: Target,
+  { committed, changed, isLate }: AllKeys,
+): Moment {
+  const database = writeSet.databaseMap.stored(0);
+  const isSpent = host.state.scriptCredit.meter(host.state.clock);
+  let freeKeys = isClientsPart(writeSet) ? FREE_KEYS_MAX : Infinity;
+  const charge = (): void => {
+    if (freeKeys < 0 && isSpent()) throw NOT_BUILT;
+  };
   const all: Changed = new KeyMap();
   const memory = new MemoryAccount(host.state.pool);
   try {
-    for (const [key, entry] of committed.entriesIn(writeSet.databaseMap.stored(0), 0)) {
+    for (const [key, entry] of committed.entriesIn(database, 0)) {
       if (isLate()) throw TOO_SLOW;
-      if ((left.keys -= 1) < 0) throw NOT_BUILT;
+      freeKeys -= 1;
+      charge();
       if (!isOfKeyType(entry, definition) || changed.has(key) || !covers(definition, nameOf(key))) continue;
-      if ((left.documents -= 1) < 0) throw NOT_BUILT;
       memory.take(bytesOfEffect({ kind: 'put', key, ...entry }));
       all.set(key, entry);
     }
@@ -124,16 +137,10 @@ function fromDocuments(call: Call, target: Target, { committed, changed, isLate 
     memory.close();
   }
   for (const [key, entry] of changed) all.set(key, entry);
-  return new Moment(new Contents(definition, host.state.pool), writeSet, all);
-}
-
-function allowanceFor(
-  { writeSet, host }: Call,
-  { definition, record }: Target,
-): { keys: number; documents: number } {
-  if (!isClientsPart(writeSet)) return { keys: Infinity, documents: Infinity };
-  const isOthers = writeSet.isInScript && host.predates(writeSet, definition.name, record);
-  return { keys: isOthers ? SCRIPT_KEYS_MAX : Infinity, documents: TEMPORARY_DOCUMENTS_MAX };
+  const moment = new Moment(new Contents(definition, host.state.pool), writeSet, all);
+  // The transaction's own documents come last, and are free: any index would have to add them.
+  moment.onRow = (name) => (changed.has(keyIn(database, name)) ? undefined : charge());
+  return moment;
 }
 
 export function jobOf(

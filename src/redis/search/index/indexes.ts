@@ -279,7 +279,7 @@ export class Indexes {
     if (this.#memory.pool.bytes <= (1 + overdraftShare) * this.#source.bytesMax) return;
     // Former indexes give way to all others, except trials.
     if (this.#replacements.size > 0) {
-      for (const index of [...this.#memory.trials, ...this.#replacements.keys()])
+      for (const index of [...this.#replacements.keys(), ...this.#memory.trials].reverse())
         if (this.#memory.freeBytes < 0) this.#shrink(index);
       if (this.#memory.freeBytes >= 0) return;
     }

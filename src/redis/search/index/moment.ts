@@ -29,6 +29,8 @@ const ALL_KEYS = { has: (): boolean => true };
 
 export class Moment {
   readonly contents: Contents;
+  /** Called after each provisional row. It may throw to end the query. */
+  onRow: ((name: Key) => void) | undefined;
   /**
    * The view from which documents are read: the command's write set, until a pause replaces it with a frozen view of
    * the same data.
@@ -70,6 +72,7 @@ export class Moment {
       const row = contents.provisionalRowOf(name, this.#entryAt(name), this.#view);
       if (contents.broken !== undefined) throw contents.broken.error;
       if (row !== undefined) this.#rows.add(row, fields.lengthOf(row));
+      this.onRow?.(name);
       yield;
     }
     const { bits: visible, count, totalLength } = this.#rows;

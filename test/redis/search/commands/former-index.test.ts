@@ -124,6 +124,16 @@ describe('the build after FT.ALTER', () => {
     expect(isBuilt(slave)).to.equal(true);
   });
 
+  it('does not look at a waiting query again before the scan has ended', () => {
+    const slave = built();
+    const client = slave.client();
+    slave.write(ALTER);
+    client.say('FT.SEARCH i @g:{g1} LIMIT 0 5');
+    slave.write('FT.CONFIG SET MAXSEARCHRESULTS 1');
+    expect(slave.hear(client, 1)).to.deep.equal(['-LIMIT exceeds maximum of 1']);
+    expect(slave.indexNamed('i').contents.isFilled).to.equal(true);
+  });
+
   it('leaves nothing behind when the index is dropped', () => {
     const slave = built();
     slave.write(ALTER);
