@@ -76,5 +76,8 @@ export const TOO_LONG = new Refusal(
 
 /** Undoes a whole script, also under `pcall`, and its transaction. Their other commands may rely on the search. */
 export const NOT_BUILT = new Refusal(
-  fault('LIMIT', 'the index is still being built, and this script or transaction cannot wait for it'),
+  fault(
+    'LIMIT',
+    'the index is still being built, and this script or transaction cannot wait for it: send the search or FT.INFO by itself',
+  ),
 );

@@ -214,10 +214,9 @@ describe('a search of an index that is not committed', () => {
   const exec = (slave: SearchingSlave, ...lines: string[]): string =>
     slave.say('MULTI', ...lines, 'EXEC').at(-1);
 
-  it('builds it if that is quick, or the database is small', () => {
+  it('builds it if that is quick', () => {
     const own = script("redis.call('FT.CREATE','j','SCHEMA','n','NUMERIC');");
     expect(slow(1_100, 0.05).say(own)).to.deep.equal(['*1 :1100']);
-    expect(slow(1_000, 2).say(own)).to.deep.equal(['*1 :1000']);
   });
 
   it('undoes its script or transaction if the build is long, or is repeated often', () => {
@@ -225,19 +224,32 @@ describe('a search of an index that is not committed', () => {
     const slave = slow(1_100, 0.05);
     expect(exec(slave, create('j'), ...Array(20).fill(count('j')))).to.match(REFUSED);
     expect(slave.say('FT._LIST')).to.deep.equal(['*1 +i']);
+    slave.turn();
     expect(slave.state.search.pool.bytes).to.equal(0);
   });
 
   it('is not charged for the documents of its own transaction', () => {
     const lines = ['FT.CREATE j PREFIX 1 e: SCHEMA n NUMERIC', ...documents(3_000, 'e:'), count('j')];
-    expect(exec(slow(1_100, 2), ...lines)).to.match(/:3000$/);
+    expect(exec(slow(10, 2), ...lines)).to.match(/:3000$/);
   });
 
-  it('lets FT.INFO count a part only if the name is new', () => {
+  it('indexes each version of a document once, however often it searches', () => {
+    const lines = [
+      create('j'),
+      count('j'),
+      'DEL d:1',
+      'HSET d:2 n 50',
+      'FT.SEARCH j @n:[0\t9] LIMIT 0 0',
+      'FT.INFO j',
+    ];
+    expect(exec(slow(10, 0), ...lines)).to.match(/ :10 :1 :0 \*1 :8 .*num_docs :9 max_doc_id :11 /);
+  });
+
+  it('never lets FT.INFO count a part of the documents', () => {
     const slave = slow(1_100, 2);
     expect(exec(slave, 'FT.ALTER i SCHEMA ADD n AS m NUMERIC', 'FT.INFO i')).to.match(REFUSED);
     expect(exec(slave, 'FT.DROPINDEX i', create('i'), 'FT.INFO i')).to.match(REFUSED);
-    expect(exec(slave, create('j'), 'HSET d:x n 1', 'FT.INFO j')).to.match(/num_docs :1 .* indexing :1/);
+    expect(exec(slave, create('j'), 'FT.INFO j')).to.match(REFUSED);
     slave.say('SELECT 1', ...documents(1_200));
     expect(slave.say('SWAPDB 0 1', 'FT.INFO i')[1]).to.include('num_docs :1200 ');
   });

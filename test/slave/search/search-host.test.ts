@@ -193,6 +193,7 @@ describe('a search', () => {
     expect(slave.say(...documents(3), 'MULTI', CREATE, 'DEL d:0', COUNT, 'EXEC').at(-1)).to.equal(
       '*3 +OK :1 *1 :2',
     );
+    slave.turn();
     expect(slave.state.search.pool.bytes).to.equal(0);
   });
 

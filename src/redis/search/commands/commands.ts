@@ -15,7 +15,7 @@ import { ftAggregate, ftCursor, ftSearch, ftTagvals } from './queries.ts';
 import { runJob, QUEUED } from './running.ts';
 import { keptWords } from '../../protocol/kept-words.ts';
 import { ftDel, ftGet } from './legacy.ts';
-import { isBuilding, awaitsScan, BUILDING } from './querying.ts';
+import { isBuilding, awaitsScan } from './querying.ts';
 import { ftInfo } from './info.ts';
 
 const COMMANDS = new Map<string, SearchCommand>([
@@ -68,6 +68,4 @@ function replyTo(words: readonly Buffer[], writeSet: WriteSet, host: SearchHost)
 
 /** `call.args` still has the step marker before the name of the index. */
 const keepsWaiting = (call: Call, { progress }: Step): boolean =>
-  progress === QUEUED
-    ? call.host.state.jobs.isFull
-    : progress === BUILDING && awaitsScan(call, wordAt(call, 2));
+  progress === QUEUED ? call.host.state.jobs.isFull : awaitsScan(call, wordAt(call, 2), progress);

@@ -19,7 +19,7 @@ import { alteredBy, parseDefinition } from '../definition/parser.ts';
 import { wordsOf } from '../definition/words.ts';
 import { searchError } from '../errors.ts';
 import { type Call, type SearchCommand, wordAt } from './call.ts';
-import { checkAccess, indexNamed, indexOfAlias, mayAccess, targetOf, isNewName } from './target.ts';
+import { checkAccess, indexNamed, indexOfAlias, mayAccess, targetOf } from './target.ts';
 
 /**
  * The size at which `SearchState.created` (the names of indexes whose definitions are not committed yet) is cleared. A
@@ -54,7 +54,9 @@ export const ftCreate: SearchCommand = (call) => {
   define(call, definition);
   const { created } = call.host.state;
   if (created.size >= CREATED_MAX) created.clear();
-  if (isNewName(call, definition.name)) created.add(definition.name);
+  // The creation may be rolled back, and an older index of this name must not pass for a new one then.
+  if (call.host.indexesFor(call.writeSet)?.byName.has(definition.name) === false)
+    created.add(definition.name);
   return OK;
 };
 

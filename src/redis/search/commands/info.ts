@@ -4,9 +4,8 @@
  * FT.ALTER, when the former index has the count (protocol, Q10).
  */
 import type { Reply } from '../../../common/reply.ts';
-import { NOT_BUILT } from '../../keyspace/refusal.ts';
 import { infoOf } from '../definition/info.ts';
-import { Contents } from '../index/contents.ts';
+import type { Contents } from '../index/contents.ts';
 import { Moment } from '../index/moment.ts';
 import type { SearchIndex } from '../index/search-index.ts';
 import type { Snapshot } from '../index/snapshot.ts';
@@ -17,7 +16,7 @@ import { CURSORS_MAX } from './cursors.ts';
 import { noteUse } from './queries.ts';
 import { jobOf, momentOf } from './querying.ts';
 import { runJob } from './running.ts';
-import { queried, type Target, isNewName } from './target.ts';
+import { queried, type Target } from './target.ts';
 import { SLOTS } from '../../../common/ids.ts';
 
 /** With so many documents that are older than their index, RediSearch's `num_docs` is incomplete for a while, too. */
@@ -31,18 +30,6 @@ const showsProgress = ({ isNew, contents }: SearchIndex): boolean =>
 
 export const ftInfo: SearchCommand = (call) => {
   const target = queried(call, 'Unknown index name');
-  try {
-    return countedInfo(call, target);
-  } catch (error) {
-    if (error !== NOT_BUILT || !isNewName(call, target.definition.name)) throw error;
-    // As in RediSearch, the index has only the documents that were written along with its definition.
-    const { host, writeSet } = call;
-    const contents = new Contents(target.definition, host.state.pool);
-    return infoAt(call, target, new Moment(contents, writeSet, writeSet.allKeys().changed), 0);
-  }
-};
-
-function countedInfo(call: Call, target: Target): Reply {
   const { host, writeSet } = call;
   const { index } = target;
   const moment = momentOf(call, target);
@@ -54,16 +41,11 @@ function countedInfo(call: Call, target: Target): Reply {
   const { contents } = moment;
   const isFormer = contents.isFilled && contents !== index?.contents;
   const reached = index === undefined ? 0 : (progress ?? CATCHING_UP);
-  return infoAt(call, target, moment, isFormer ? reached : undefined);
-}
-
-function infoAt(call: Call, target: Target, moment: Moment, progress: number | undefined): Reply {
-  const { host, writeSet } = call;
   function* query({ count }: Snapshot): Work<Reply> {
-    return infoReply(call, target, moment.contents, { documents: count, progress });
+    return infoReply(call, target, contents, { documents: count, progress: isFormer ? reached : undefined });
   }
   return runJob(call, jobOf(host, moment, { settings: settingsOf(writeSet), timeoutMs: 0, query }));
-}
+};
 
 function infoReply(
   {

@@ -3,7 +3,6 @@ import { nameOf, keyIn } from '../../../common/ids.ts';
 import type { Reply, Simple } from '../../../common/reply.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { type AllKeys, type Changed, bytesOfEffect } from '../../keyspace/entry.ts';
-import { Contents } from '../index/contents.ts';
 import type { Indexes } from '../index/indexes.ts';
 import { Moment } from '../index/moment.ts';
 import { covers } from '../index/prefix-tree.ts';
@@ -21,6 +20,7 @@ import { NOT_BUILT } from '../../keyspace/refusal.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
 import { answeringIndexOf } from './former-index.ts';
 import { isOfKeyType } from '../index/documents.ts';
+import { checksum } from '../../../common/util/checksum.ts';
 
 /**
  * The time that a waiting command spends on an index build, enough for a small database. Short, because many commands
@@ -28,11 +28,8 @@ import { isOfKeyType } from '../index/documents.ts';
  */
 const BUILD_SLICE_MS = 0.2;
 
-/** A temporary index in a database of so many keys needs no credit, so that small programs and tests never lack it. */
-const FREE_KEYS_MAX = 1_000;
-
-/** The `progress` of a query that waits for a build. It is not parsed again before the table scan has ended. */
-export const BUILDING = 'building';
+/** The `progress` of a query that waits for a build. It is parsed again when the scan ends or the definition changes. */
+const waitingFor = ({ record }: Target): string => `building-${checksum(record)}`;
 
 export interface Querying {
   readonly target: Target;
@@ -44,12 +41,14 @@ export interface Querying {
 export function runQuery(call: Call, querying: Querying): Reply {
   const moment = momentOf(call, querying.target);
   if (moment instanceof Moment) return runJob(call, jobOf(call.host, moment, querying));
-  return interimIn(moment)?.kind === 'wait' ? interimReply('wait', BUILDING) : moment;
+  return interimIn(moment)?.kind === 'wait' ? interimReply('wait', waitingFor(querying.target)) : moment;
 }
 
-export function awaitsScan(call: Call, name: string): boolean {
-  const index = indexByNameOrAlias(call, name)?.index;
-  return index !== undefined && index.unloaded === undefined && !index.contents.isFilled;
+export function awaitsScan(call: Call, name: string, progress: string): boolean {
+  const target = progress === '' ? undefined : indexByNameOrAlias(call, name);
+  if (target?.index === undefined) return false;
+  const { unloaded, contents } = target.index;
+  return unloaded === undefined && !contents.isFilled && progress === waitingFor(target);
 }
 
 /**
@@ -113,21 +112,19 @@ const isClientsPart = ({ isPart, isFromSource, user }: WriteSet): boolean =>
  */
 function fromDocuments(
   { writeSet, host }: Call,
-  { definition }: Target,
+  { definition, record }: Target,
   { committed, changed, isLate }: AllKeys,
 ): Moment {
   const database = writeSet.databaseMap.stored(0);
   const isSpent = host.state.scriptCredit.meter(host.state.clock);
-  let freeKeys = isClientsPart(writeSet) ? FREE_KEYS_MAX : Infinity;
   const charge = (): void => {
-    if (freeKeys < 0 && isSpent()) throw NOT_BUILT;
+    if (isClientsPart(writeSet) && isSpent()) throw NOT_BUILT;
   };
   const all: Changed = new KeyMap();
   const memory = new MemoryAccount(host.state.pool);
   try {
     for (const [key, entry] of committed.entriesIn(database, 0)) {
       if (isLate()) throw TOO_SLOW;
-      freeKeys -= 1;
       charge();
       if (!isOfKeyType(entry, definition) || changed.has(key) || !covers(definition, nameOf(key))) continue;
       memory.take(bytesOfEffect({ kind: 'put', key, ...entry }));
@@ -137,7 +134,7 @@ function fromDocuments(
     memory.close();
   }
   for (const [key, entry] of changed) all.set(key, entry);
-  const moment = new Moment(new Contents(definition, host.state.pool), writeSet, all);
+  const moment = new Moment(host.state.temporaryIndexes.contentsOf(definition, record), writeSet, all);
   // The transaction's own documents come last, and are free: any index would have to add them.
   moment.onRow = (name) => (changed.has(keyIn(database, name)) ? undefined : charge());
   return moment;
@@ -161,8 +158,6 @@ export function jobOf(
     close() {
       memory.close();
       frozen?.close();
-      // Only a temporary index is searched without a build.
-      if (!moment.contents.isFilled) moment.contents.memory.close();
     },
   };
 }

@@ -6,6 +6,7 @@ import type { MemoryPool } from '../memory.ts';
 import { Cursors } from './cursors.ts';
 import { Jobs } from './jobs.ts';
 import { ScriptCredit } from './script-credit.ts';
+import { TemporaryIndexes } from './temporary-indexes.ts';
 
 const QUERY_BYTES_MAX = 2 ** 30;
 
@@ -33,6 +34,7 @@ export interface Pacing {
 export class SearchState {
   readonly scriptCredit = new ScriptCredit();
   readonly pool: MemoryPool = { bytes: 0, bytesMax: scaledToAmpleMemory(QUERY_BYTES_MAX), refusal: TOO_MUCH };
+  readonly temporaryIndexes = new TemporaryIndexes(this.pool);
   readonly jobs: Jobs;
   readonly cursors: Cursors;
   /** The names of the indexes whose creation at this slave is not committed yet. */
@@ -57,8 +59,9 @@ export class SearchState {
     return (nowMs = this.clock()) => (steps += 1) > this.#sliceSteps || nowMs >= end;
   }
 
-  /** Drops idle jobs and cursors. Must be called periodically. */
+  /** Drops idle jobs and cursors, and all temporary indexes. Must be called periodically. */
   forgetIdle(): void {
+    this.temporaryIndexes.clear();
     this.jobs.forgetIdle();
     this.cursors.forgetIdle();
   }

@@ -34,13 +34,6 @@ export function indexNamed({ writeSet, host }: Call, name: string): Target | und
   return { definition: parseDefinition(commandIn(record)), record, index: undefined };
 }
 
-/**
- * Whether no committed index has this name. Only then is an index new, and may FT.INFO count a part of its documents
- * (protocol, Q10).
- */
-export const isNewName = ({ writeSet, host }: Call, name: string): boolean =>
-  host.indexesFor(writeSet)?.byName.has(name) === false;
-
 /** The name of the index to which an alias leads. */
 export const aliasedIn = (record: Buffer): string => commandIn(record)[2]?.toString('latin1') ?? '';
 

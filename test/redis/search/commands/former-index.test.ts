@@ -134,6 +134,16 @@ describe('the build after FT.ALTER', () => {
     expect(slave.indexNamed('i').contents.isFilled).to.equal(true);
   });
 
+  it('does not hold back a query that has waited for the build before it', () => {
+    const slave = built();
+    const client = slave.client();
+    slave.write(ALTER);
+    client.say('FT.SEARCH i @g:{g1} LIMIT 0 0');
+    while (!isBuilt(slave)) slave.slave.bench.feed({ kind: 'tick' });
+    slave.write('FT.ALTER i SCHEMA ADD z TAG');
+    expect([slave.hear(client, 1), isBuilt(slave)]).to.deep.equal([['*1 :300'], false]);
+  });
+
   it('leaves nothing behind when the index is dropped', () => {
     const slave = built();
     slave.write(ALTER);

@@ -1,0 +1,34 @@
+/**
+ * The contents that transactions and scripts build for definitions that are not committed yet. They are kept until the
+ * next tick, so that later searches of a transaction index no document again. They have only provisional rows, each for
+ * one version of a document, so they stay valid whatever is written or rolled back.
+ */
+import { Contents } from '../index/contents.ts';
+import type { MemoryPool } from '../memory.ts';
+import type { Definition } from '../definition/definition.ts';
+
+export class TemporaryIndexes {
+  readonly #pool: MemoryPool;
+  readonly #byName = new Map<string, { readonly record: Buffer; readonly contents: Contents }>();
+
+  constructor(pool: MemoryPool) {
+    this.#pool = pool;
+  }
+
+  /** `record` is the stored form of the definition. */
+  contentsOf(definition: Definition, record: Buffer): Contents {
+    const known = this.#byName.get(definition.name);
+    if (known?.record.equals(record) === true && known.contents.broken === undefined) return known.contents;
+    known?.contents.memory.close();
+    const contents = new Contents(definition, this.#pool);
+    this.#byName.set(definition.name, { record: Buffer.from(record), contents });
+    return contents;
+  }
+
+  clear(): void {
+    for (const [name, { contents }] of this.#byName) {
+      contents.memory.close();
+      this.#byName.delete(name);
+    }
+  }
+}
