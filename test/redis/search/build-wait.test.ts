@@ -245,6 +245,38 @@ describe('a search of an index that is not committed', () => {
     expect(exec(slow(10, 0), ...lines)).to.match(/ :10 :1 :0 \*1 :8 .*num_docs :9 max_doc_id :11 /);
   });
 
+  it('stops within a long text, and lets short builds run again soon after a long step', () => {
+    const slave = slow(3, 0);
+    const lines = ['FT.CREATE j SCHEMA t TEXT', count('j')];
+    slave.write(`HSET long t ${Array.from({ length: 5_000 }, (_, n) => `a${n}ing`).join()}`);
+    let nowMs = slave.state.search.clock();
+    for (const lookMs of [20, 2_000]) {
+      slave.state.search.clock = () => (nowMs += lookMs);
+      expect(exec(slave, ...lines)).to.match(REFUSED);
+    }
+    slave.state.search.clock = () => nowMs + 1_100;
+    expect(exec(slave, ...lines)).to.equal('*2 +OK *1 :4');
+  });
+
+  it('does not take the order of an earlier index of its name', () => {
+    const { slave } = new SearchingSlave();
+    for (const keys of [
+      ['d:a', 'd:b'],
+      ['d:b', 'd:a'],
+    ]) {
+      const writes = keys.map((key) => `HSET ${key} n 1`);
+      const replies = slave.say(
+        'MULTI',
+        create('j'),
+        ...writes,
+        'FT.SEARCH j *',
+        'FT.DROPINDEX j DD',
+        'EXEC',
+      );
+      expect(replies.at(-1).match(/d:\w/g)).to.deep.equal(keys);
+    }
+  });
+
   it('never lets FT.INFO count a part of the documents', () => {
     const slave = slow(1_100, 2);
     expect(exec(slave, 'FT.ALTER i SCHEMA ADD n AS m NUMERIC', 'FT.INFO i')).to.match(REFUSED);

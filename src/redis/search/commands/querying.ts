@@ -136,7 +136,7 @@ function fromDocuments(
   for (const [key, entry] of changed) all.set(key, entry);
   const moment = new Moment(host.state.temporaryIndexes.contentsOf(definition, record), writeSet, all);
   // The transaction's own documents come last, and are free: any index would have to add them.
-  moment.onRow = (name) => (changed.has(keyIn(database, name)) ? undefined : charge());
+  moment.onStep = (name) => (changed.has(keyIn(database, name)) ? undefined : charge());
   return moment;
 }
 

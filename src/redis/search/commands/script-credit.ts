@@ -2,6 +2,9 @@
 
 const CREDIT_MS_MAX = 500;
 
+/** One step can take long, as for a huge document. Its debt must not lock out other clients' short builds for long. */
+const DEBT_MS_MAX = 100;
+
 /** The share of the passing time that is earned back. */
 const REFILL_SHARE = 0.1;
 
@@ -17,7 +20,7 @@ export class ScriptCredit {
       const earnedMs = REFILL_SHARE * (nowMs - this.#refilledAt);
       this.#leftMs = Math.min(
         CREDIT_MS_MAX,
-        this.#leftMs + (lastMs === undefined ? earnedMs : lastMs - nowMs),
+        Math.max(-DEBT_MS_MAX, this.#leftMs + (lastMs === undefined ? earnedMs : lastMs - nowMs)),
       );
       this.#refilledAt = lastMs = nowMs;
       return this.#leftMs <= 0;

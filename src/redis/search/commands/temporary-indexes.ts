@@ -1,7 +1,7 @@
 /**
  * The contents that transactions and scripts build for definitions that are not committed yet. They are kept until the
- * next tick, so that later searches of a transaction index no document again. They have only provisional rows, each for
- * one version of a document, so they stay valid whatever is written or rolled back.
+ * next tick or definition, so that later searches of a transaction can reuse their rows. These are all provisional, each
+ * for one version of a document, so they stay valid whatever is written or rolled back.
  */
 import { Contents } from '../index/contents.ts';
 import type { MemoryPool } from '../memory.ts';

@@ -29,8 +29,8 @@ const ALL_KEYS = { has: (): boolean => true };
 
 export class Moment {
   readonly contents: Contents;
-  /** Called after each provisional row. It may throw to end the query. */
-  onRow: ((name: Key) => void) | undefined;
+  /** Called after each step of work on a key's provisional row. It may throw to end the query. */
+  onStep: ((name: Key) => void) | undefined;
   /**
    * The view from which documents are read: the command's write set, until a pause replaces it with a frozen view of
    * the same data.
@@ -68,11 +68,14 @@ export class Moment {
     const { contents } = this;
     const { definition, fields } = contents;
     for (const name of this.#pending) {
-      yield* contents.stemAhead(name, this.#entryAt(name), this.#view, memory);
+      for (const pause of contents.stemAhead(name, this.#entryAt(name), this.#view, memory)) {
+        this.onStep?.(name);
+        yield pause;
+      }
       const row = contents.provisionalRowOf(name, this.#entryAt(name), this.#view);
       if (contents.broken !== undefined) throw contents.broken.error;
       if (row !== undefined) this.#rows.add(row, fields.lengthOf(row));
-      this.onRow?.(name);
+      this.onStep?.(name);
       yield;
     }
     const { bits: visible, count, totalLength } = this.#rows;
