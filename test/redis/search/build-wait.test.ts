@@ -237,15 +237,16 @@ describe('a search of an index that is not committed', () => {
     const lines = [
       create('j'),
       count('j'),
+      create('k'),
       'DEL d:1',
       'HSET d:2 n 50',
       'FT.SEARCH j @n:[0\t9] LIMIT 0 0',
       'FT.INFO j',
     ];
-    expect(exec(slow(10, 0), ...lines)).to.match(/ :10 :1 :0 \*1 :8 .*num_docs :9 max_doc_id :11 /);
+    expect(exec(slow(10, 0), ...lines)).to.match(/ :10 \+OK :1 :0 \*1 :8 .*num_docs :9 max_doc_id :11 /);
   });
 
-  it('stops within a long text, and lets short builds run again soon after a long step', () => {
+  it('stops within a long text, and lets only short builds run again soon after a long step', () => {
     const slave = slow(3, 0);
     const lines = ['FT.CREATE j SCHEMA t TEXT', count('j')];
     slave.write(`HSET long t ${Array.from({ length: 5_000 }, (_, n) => `a${n}ing`).join()}`);
@@ -255,6 +256,9 @@ describe('a search of an index that is not committed', () => {
       expect(exec(slave, ...lines)).to.match(REFUSED);
     }
     slave.state.search.clock = () => nowMs + 1_100;
+    expect(exec(slave, ...lines)).to.match(REFUSED);
+    expect(exec(slave, 'FT.CREATE k PREFIX 1 d: SCHEMA t TEXT', count('k'))).to.equal('*2 +OK *1 :3');
+    slave.state.search.clock = () => nowMs + 60_000;
     expect(exec(slave, ...lines)).to.equal('*2 +OK *1 :4');
   });
 

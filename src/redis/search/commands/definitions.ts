@@ -37,7 +37,7 @@ function define({ writeSet, host }: Call, definition: Definition): void {
   // Check that the stored command parses. Every replica parses it on commit, and would crash on an error.
   parseDefinition(words);
   store(writeSet, definitionKeyOf(definition.name), words);
-  host.state.temporaryIndexes.clear();
+  host.state.temporaryIndexes.delete(definition.name);
   // Create the table's `Indexes` object now, so that it records the order of the writes that are committed together
   // with this definition (Q14).
   host.indexesFor(writeSet);

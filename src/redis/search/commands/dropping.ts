@@ -48,7 +48,8 @@ function deletesDocuments(call: Call): boolean {
   return option === 'DD';
 }
 
-function dropDefinition({ writeSet }: Call, { definition: { name } }: Target): Reply {
+function dropDefinition({ writeSet, host }: Call, { definition: { name } }: Target): Reply {
+  host.state.temporaryIndexes.delete(name);
   for (const [record, { value }] of catalogOf(writeSet.allKeys()))
     if (isAliasKey(record) && aliasedIn(value) === name) store(writeSet, record, undefined);
   store(writeSet, definitionKeyOf(name), undefined);
