@@ -246,19 +246,14 @@ describe('a search of an index that is not committed', () => {
     expect(exec(slow(10, 0), ...lines)).to.match(/ :10 \+OK :1 :0 \*1 :8 .*num_docs :9 max_doc_id :11 /);
   });
 
-  it('stops within a long text, and lets only short builds run again soon after a long step', () => {
+  it('stops within a long text, and leaves little debt', () => {
     const slave = slow(3, 0);
     const lines = ['FT.CREATE j SCHEMA t TEXT', count('j')];
     slave.write(`HSET long t ${Array.from({ length: 5_000 }, (_, n) => `a${n}ing`).join()}`);
     let nowMs = slave.state.search.clock();
-    for (const lookMs of [20, 2_000]) {
-      slave.state.search.clock = () => (nowMs += lookMs);
-      expect(exec(slave, ...lines)).to.match(REFUSED);
-    }
-    slave.state.search.clock = () => nowMs + 1_100;
+    slave.state.search.clock = () => (nowMs += 20);
     expect(exec(slave, ...lines)).to.match(REFUSED);
-    expect(exec(slave, 'FT.CREATE k PREFIX 1 d: SCHEMA t TEXT', count('k'))).to.equal('*2 +OK *1 :3');
-    slave.state.search.clock = () => nowMs + 60_000;
+    slave.state.search.clock = () => nowMs + 1_000;
     expect(exec(slave, ...lines)).to.equal('*2 +OK *1 :4');
   });
 

@@ -21,8 +21,6 @@ import type { WriteSet } from '../../keyspace/write-set.ts';
 import { answeringIndexOf } from './former-index.ts';
 import { isOfKeyType } from '../index/documents.ts';
 import { checksum } from '../../../common/util/checksum.ts';
-import { isLarge } from '../../keyspace/pages/large.ts';
-import { RECORD_BYTES_MAX } from '../../commands/limits.ts';
 
 /**
  * The time that a waiting command spends on an index build, enough for a small database. Short, because many commands
@@ -119,9 +117,8 @@ function fromDocuments(
 ): Moment {
   const database = writeSet.databaseMap.stored(0);
   const isSpent = host.state.scriptCredit.meter(host.state.clock);
-  const charge = (mayTakeLong = false): void => {
-    if (isClientsPart(writeSet) && (isSpent() || (mayTakeLong && host.state.scriptCredit.isInDebt)))
-      throw NOT_BUILT;
+  const charge = (): void => {
+    if (isClientsPart(writeSet) && isSpent()) throw NOT_BUILT;
   };
   const all: Changed = new KeyMap();
   const memory = new MemoryAccount(host.state.pool);
@@ -130,7 +127,6 @@ function fromDocuments(
       if (isLate()) throw TOO_SLOW;
       charge();
       if (!isOfKeyType(entry, definition) || changed.has(key) || !covers(definition, nameOf(key))) continue;
-      if (isLarge(entry.value) || entry.value.length > RECORD_BYTES_MAX) charge(true);
       memory.take(bytesOfEffect({ kind: 'put', key, ...entry }));
       all.set(key, entry);
     }
