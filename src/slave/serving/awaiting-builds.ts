@@ -14,7 +14,7 @@ const ALIASING = ['ft.aliasadd', 'ft._aliasaddifnx', 'ft.aliasupdate'];
 const QUESTION = Buffer.from(IS_BUILDING);
 
 /**
- * After FT.ALTER, each attempt parses the queries to see whether the former index can answer them. A transaction with
+ * After FT.ALTER, the queries are parsed beforehand to see whether the former index can answer them. A transaction with
  * more bytes of queries than this waits for the build instead.
  */
 const PARSED_BYTES_MAX = 128 << 10;

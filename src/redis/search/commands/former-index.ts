@@ -13,7 +13,11 @@ import type { QueryRequest } from '../results/query-options.ts';
 import { parseSearch } from '../results/search-request.ts';
 import type { Call } from './call.ts';
 import { settingsOf } from './config.ts';
-import type { Target } from './target.ts';
+import { type Target, mayAccess } from './target.ts';
+import { checksum } from '../../../common/util/checksum.ts';
+import { encodeCommand } from '../../protocol/writer.ts';
+
+const VERDICTS_MAX = 65_536;
 
 /** The index that answers the command. Undefined if there is none for a definition that is not committed yet. */
 export function answeringIndexOf(call: Call, { index, definition }: Target): SearchIndex | undefined {
@@ -31,6 +35,21 @@ export function answeringIndexOf(call: Call, { index, definition }: Target): Sea
     if (error instanceof Refusal) return index;
     throw error;
   }
+}
+
+/**
+ * The index that a waiting transaction needs for a command. It asks at each attempt, so the verdict is remembered. Equal
+ * checksums cause no wrong result, since the command chooses its index anew when it runs.
+ */
+export function awaitedIndexOf(call: Call, target: Target): SearchIndex | undefined {
+  const { index, definition } = target;
+  if (index?.former === undefined || !mayAccess(call, definition, 'read')) return index;
+  const { former, answeredByFormer: verdicts } = index;
+  const command = checksum(encodeCommand(call.args));
+  const isAnswered = verdicts.get(command) ?? answeringIndexOf(call, target) === former;
+  if (verdicts.size >= VERDICTS_MAX) verdicts.clear();
+  verdicts.set(command, isAnswered);
+  return isAnswered ? former : index;
 }
 
 function usesAny(call: Call, definition: Definition, fields: readonly Field[]): boolean {

@@ -18,7 +18,7 @@ import { QUERY_MS_MAX, runJob, SLICE_MS, TOO_SLOW } from './running.ts';
 import { type Target, indexByNameOrAlias } from './target.ts';
 import { NOT_BUILT } from '../../keyspace/refusal.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
-import { answeringIndexOf } from './former-index.ts';
+import { answeringIndexOf, awaitedIndexOf } from './former-index.ts';
 import { isOfKeyType } from '../index/documents.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 
@@ -80,7 +80,7 @@ export function isBuilding(question: Call): boolean {
   const target = indexByNameOrAlias(question, wordAt(question, 1));
   if (target === undefined) return false;
   const call = { ...question, name: wordAt(question, 2).toLowerCase(), args: question.args.slice(2) };
-  const index = answeringIndexOf(call, target);
+  const index = awaitedIndexOf(call, target);
   const indexes = call.host.indexesFor(call.writeSet);
   if (index === undefined || indexes === undefined) return true;
   return index.unloaded === undefined && !catchUpBriefly(call.host, indexes, index);

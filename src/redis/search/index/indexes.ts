@@ -316,6 +316,7 @@ export class Indexes {
     this.#tree.delete(index);
     const replacement = this.#replacements.get(index);
     if (replacement !== undefined) replacement.former = undefined;
+    replacement?.answeredByFormer.clear();
     this.#replacements.delete(index);
   }
 

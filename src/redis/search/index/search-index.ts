@@ -48,6 +48,8 @@ export class SearchIndex {
   contents: Contents;
   /** The index from before FT.ALTER. It is kept up to date until this one is established, if memory allows. */
   former: SearchIndex | undefined;
+  /** By the checksum of a transaction's command: whether `former` can answer it. */
+  readonly answeredByFormer = new Map<number, boolean>();
   /**
    * The error that searches get while the index is unloaded, after an internal error or for lack of memory. Its
    * contents stay empty then, except during a trial (`index-memory.ts`).

@@ -117,7 +117,7 @@ describe('the build after FT.ALTER', () => {
     expect(slave.slave.say('MULTI', 'FT.INFO i', 'EXEC')[2]).to.include('indexing :1');
   });
 
-  it('holds back a transaction whose queries are too long to parse at each attempt', () => {
+  it('holds back a transaction whose queries are too long to parse beforehand', () => {
     const slave = built();
     slave.write(ALTER);
     expect(slave.say('MULTI', `FT.SEARCH i @k:{${'k'.repeat(140_000)}}`, 'EXEC')[2]).to.equal('*1 *1 :0');
@@ -142,6 +142,21 @@ describe('the build after FT.ALTER', () => {
     while (!isBuilt(slave)) slave.slave.bench.feed({ kind: 'tick' });
     slave.write('FT.ALTER i SCHEMA ADD z TAG');
     expect([slave.hear(client, 1), isBuilt(slave)]).to.deep.equal([['*1 :300'], false]);
+  });
+
+  it('does not parse the queries of a waiting transaction at each attempt', () => {
+    const slave = built();
+    const client = slave.client();
+    slave.write(ALTER);
+    const heard = [...client.say('MULTI', COUNT, 'FT.SEARCH i @g:{g1} LIMIT 0 0', 'EXEC')];
+    slave.turn();
+    const { fields } = slave.indexNamed('i').definition;
+    fields.find = () => expect.fail('a query is parsed');
+    fields.slice = fields.find;
+    for (let turn = 0; turn < 10; turn += 1) slave.turn();
+    delete fields.find;
+    delete fields.slice;
+    expect(slave.hear(client, 4, heard)[3]).to.equal('*2 *1 :600 *1 :300');
   });
 
   it('leaves nothing behind when the index is dropped', () => {
