@@ -4,8 +4,7 @@
  */
 import { Refusal } from '../../keyspace/refusal.ts';
 import { parseAggregate, type Step } from '../aggregation/request.ts';
-import type { Definition, Field } from '../definition/definition.ts';
-import { isIndexedText } from '../definition/parser.ts';
+import { type Definition, type Field, isIndexedText } from '../definition/definition.ts';
 import { propertiesIn } from '../expressions/lexer.ts';
 import type { SearchIndex } from '../index/search-index.ts';
 import { childrenOf, type Query } from '../query/query.ts';

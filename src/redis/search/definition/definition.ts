@@ -82,6 +82,9 @@ export type Field = TextField | TagField | NumericField | GeoField | VectorField
 export const fieldNamed = ({ fields }: Definition, name: string): Field | undefined =>
   fields.find((field) => field.name === name);
 
+export const isIndexedText = (field: Field | undefined): field is TextField =>
+  field?.kind === 'TEXT' && !field.flags.has('NOINDEX');
+
 /** The default stopwords. A definition without STOPWORDS refers to this object, so it can be compared by identity. */
 export const STOPWORDS_PRESET: ReadonlySet<string> = new Set(
   [

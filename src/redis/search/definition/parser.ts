@@ -9,6 +9,7 @@ import {
   INDEX_OPTIONS,
   type IndexOption,
   STOPWORDS_PRESET,
+  isIndexedText,
 } from './definition.ts';
 import { accepted } from './keywords.ts';
 import { parseField } from './field-parser.ts';
@@ -144,8 +145,6 @@ function withFields(before: Definition, args: Arguments): Definition {
   checkSize(wordsOf(definition));
   return definition;
 }
-
-export const isIndexedText = ({ kind, flags }: Field): boolean => kind === 'TEXT' && !flags.has('NOINDEX');
 
 /**
  * Like RediSearch, validates only the paths of vector fields and of indexed text fields with an alias. Any other

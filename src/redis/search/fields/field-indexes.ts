@@ -4,14 +4,15 @@
  */
 import { invariant, unreachable } from '../../../common/invariant.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
-import type {
-  Definition,
-  Field,
-  GeoField,
-  NumericField,
-  TagField,
-  TextField,
-  VectorField,
+import {
+  type Definition,
+  type Field,
+  type GeoField,
+  type NumericField,
+  type TagField,
+  type TextField,
+  type VectorField,
+  isIndexedText,
 } from '../definition/definition.ts';
 import { languageNamed, isUnsupportedLanguage } from '../definition/languages.ts';
 import type { SearchDocument } from '../document.ts';
@@ -162,7 +163,7 @@ export class FieldIndexes {
   stemmingOf(document: SearchDocument, bytesMin: number): Stemming | undefined {
     const draft = this.#draftOf(0, document);
     for (const { field, reader } of this.#readers) {
-      const isStemmed = field.kind === 'TEXT' && !field.flags.has('NOSTEM') && !field.flags.has('NOINDEX');
+      const isStemmed = isIndexedText(field) && !field.flags.has('NOSTEM');
       const reading = isStemmed ? reader.strings(document) : undefined;
       if (!isStemmed || typeof reading !== 'object') continue;
       draft.texts.push({ field, values: reading.all });

@@ -2,7 +2,7 @@
  * Parses queries in dialects 1 to 4. The parser mutates its nodes until it returns the tree, so that a long list takes
  * linear time. A subexpression of only stop words parses to undefined, and the operators applied to it are dropped too.
  */
-import type { TextField } from '../definition/definition.ts';
+import { type TextField, isIndexedText } from '../definition/definition.ts';
 import { searchError } from '../errors.ts';
 import { optionsOf, readAttributes } from './attributes.ts';
 import { checkDistanceNames, checkEmptyValues } from './checks.ts';
@@ -136,8 +136,7 @@ class Parser {
     if (node === undefined) return undefined;
     const named = new Set(names.map((name) => this.#reader.fieldOf(name)));
     const textFields = (node.textFields ?? [...named]).filter(
-      (field): field is TextField =>
-        field?.kind === 'TEXT' && !field.flags.has('NOINDEX') && named.has(field),
+      (field): field is TextField => isIndexedText(field) && named.has(field),
     );
     return Object.assign(node, { textFields });
   }

@@ -4,7 +4,7 @@
  * to the next, and stop words take no position.
  */
 import { noteProgress } from '../../../common/progress.ts';
-import type { Definition, TextField } from '../definition/definition.ts';
+import { type Definition, type TextField, isIndexedText } from '../definition/definition.ts';
 import { isVisible, type RowList } from '../index/visible-rows.ts';
 import type { MemoryAccount } from '../memory.ts';
 import { Column } from '../structures/column.ts';
@@ -62,9 +62,7 @@ export class TextIndex {
   readonly #pending: Column<Uint32Array>;
 
   constructor(definition: Definition, memory: MemoryAccount) {
-    this.fields = definition.fields
-      .filter((field) => field.kind === 'TEXT')
-      .filter(({ flags }) => !flags.has('NOINDEX'));
+    this.fields = definition.fields.filter(isIndexedText);
     this.vocabulary = new Vocabulary(definition.stopwords, memory);
     this.occurrences = new Occurrences(memory);
     this.documentFrequencies = new DocumentFrequencies(memory);
