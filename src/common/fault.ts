@@ -76,9 +76,24 @@ export type FaultCode = keyof typeof faults;
 /** Whether this text is that of a definite error, or quotes one. */
 export const saysNothingWasDone = (error: string): boolean => error.includes(NOTHING_DONE);
 
-/** Builds a definite error. Its text is the code, the cause, and "nothing was done". */
+/**
+ * Builds a definite error. Its text is the code, the cause, and "nothing was done". `LIMIT` is for an input that is too
+ * large; see `shortage` for a state that passes.
+ */
 export const fault = (code: Exclude<FaultCode, 'UNCERTAIN'>, cause?: string): Failure =>
-  new Failure(`${code} ${cause === undefined ? faults[code].text : refused(cause)}`);
+  new Failure(
+    `${code} ${cause === undefined ? faults[code].text : refused(cause)}`,
+    code === 'LIMIT' ? 'limit' : 'definite',
+  );
+
+/** Clients tell a shortage from an input that is too large by these first words, so they must not change. */
+const SHORTAGE = 'LIMIT temporary: ';
+
+/** Builds the error for a state that passes, such as memory that other commands hold, or an index that is being built. */
+export const shortage = (cause: string): Failure => new Failure(`${SHORTAGE}${refused(cause)}`, 'shortage');
+
+/** Whether the error is a limit or a shortage. Redis would have run the command, so either undoes a transaction. */
+export const isLimit = ({ kind }: Failure): boolean => kind === 'limit' || kind === 'shortage';
 
 /**
  * The reasons why the outcome of a write can be unknown. Each key appears as the second word of the UNCERTAIN error,
@@ -123,7 +138,7 @@ const LOST =
   'UNCERTAIN the outcome of this write is not known: it was sent twice, and the first answer is not known any more';
 
 export const uncertain = (cause: UncertainCause, why: string = uncertainCauses[cause]): Failure =>
-  new Failure(cause === 'answer-lost' ? LOST : `UNCERTAIN ${cause} ${unknown(why)}`);
+  new Failure(cause === 'answer-lost' ? LOST : `UNCERTAIN ${cause} ${unknown(why)}`, 'uncertain');
 
 export const isUncertain = ({ text }: Failure): boolean => text.startsWith('UNCERTAIN ');
 

@@ -1,13 +1,17 @@
-/** What the errors of an unknown outcome say, to people, to programs, and to servers of the version before. */
+/** What Piazza's own errors say, to people, to programs, and to servers of the version before. */
 import { expect } from 'chai';
 
 import {
   causeOf,
+  fault,
+  isLimit,
+  shortage,
   uncertain,
   type UncertainCause,
   uncertainCauses,
   withCause,
 } from '../../src/common/fault.ts';
+import { Failure } from '../../src/common/reply.ts';
 
 /** As earlier servers say it, and earlier clients know it. */
 const LOST =
@@ -40,5 +44,21 @@ describe('an unknown outcome', () => {
     expect(causeOf('UNCERTAIN')).to.equal('other');
     expect(causeOf('ERR partial')).to.equal(undefined);
     expect(withCause('TRYAGAIN moving')).to.equal('TRYAGAIN moving');
+  });
+});
+
+describe('a limit', () => {
+  it('is told from a shortage by its kind, and by clients by its second word', () => {
+    const [large, passing] = [fault('LIMIT', 'a path is too long'), shortage('others hold the memory')];
+    expect([large.kind, large.text]).to.eql(['limit', 'LIMIT a path is too long; nothing was done']);
+    expect([passing.kind, passing.text]).to.eql([
+      'shortage',
+      'LIMIT temporary: others hold the memory; nothing was done',
+    ]);
+    expect([large, passing].map(isLimit)).to.eql([true, true]);
+  });
+
+  it('is not recognized by its text', () => {
+    expect(isLimit(new Failure(fault('LIMIT').text))).to.equal(false);
   });
 });
