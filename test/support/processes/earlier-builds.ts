@@ -17,6 +17,7 @@ export interface Release {
 
 export const RELEASE_0_1: Release = { commit: 'dcd115b2', featureVersion: 5, hasArchiver: false };
 export const RELEASE_0_2: Release = { commit: '84a97c79', featureVersion: 7, hasArchiver: true };
+export const RELEASE_0_4: Release = { commit: '8b58d00c', featureVersion: 12, hasArchiver: true };
 
 const CACHE = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'piazza-tests', 'releases');
 
