@@ -27,14 +27,20 @@
  * Commit 84a97c79 has format 11, too:
  *
  *     format-11-0.2.0    one `piazza-server` with all types: in LMDB, only in the WAL, and changed in the WAL
+ *
+ * Commit 8b58d00c has format 16, too:
+ *
+ *     format-16-0.4.0    one `piazza-server` with JSON, search indexes, and users that were changed at run time
+ *     archive-1-0.4.0    the archive of that server
  */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
+import { archiveOutput } from '../../support/archive/programs.ts';
 import { runClient } from '../../support/moving/trial.ts';
 import { Program, until } from '../../support/processes/program.ts';
 import { describeWith, redis7, startServer } from '../../support/processes/real-redis.ts';
@@ -340,6 +346,20 @@ async function checkLastDatabase(redis: Redis): Promise<void> {
   for (const prefix of ['stored', 'logged']) await checkFarDatabase(redis, prefix, 4_095);
 }
 
+/** A password was replaced, rights were taken away, one user was turned off, and one was deleted. */
+async function checkChangedUsers(redis: Redis): Promise<void> {
+  await redis.select(0);
+  for (const [name, password] of Object.entries({ rotated: 'revoked', disabled: 'off', removed: 'gone' }))
+    expect(await redis.auth(name, password).catch(String), name).to.contain('WRONGPASS');
+  expect([await redis.auth('rotated', 'current'), await redis.auth('narrowed', 'narrow')]).to.eql([
+    'OK',
+    'OK',
+  ]);
+  expect(await redis.get('key1')).to.equal('value1');
+  for (const denied of [() => redis.get('plain'), () => redis.del('key1')])
+    expect(await denied().catch(String)).to.contain('NOPERM');
+}
+
 /** What each archive has besides the strings. */
 const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)[]>> = {
   'format-4.tar.gz': [checkDatabase],
@@ -370,6 +390,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
     checkIndexes,
     checkIndexOrder('numbered-stored', 'numbered-logged'),
   ],
+  'format-16-0.4.0.tar.gz': [checkDocuments, checkIndexes, checkChangedUsers],
   'format-11-0.2.0.tar.gz': [
     checkPatched,
     checkLevel5,
@@ -428,22 +449,30 @@ describe('data of a released version', function () {
       now: () => programs.map(({ tail }) => tail).join('\n'),
     });
 
-  for (const archive of readdirSync(FIXTURES).filter(
-    (name) => name.startsWith('format-') && name !== MOVING,
-  )) {
-    it(`is whole: ${archive}`, async () => {
-      const redis = await open(archive);
-      const names = Object.keys(VALUES);
-      await untilKeysAnswer(redis, names);
-      expect(await redis.mget(...names)).to.deep.equal(Object.values(VALUES));
-      const indexed = CHECKS[archive]?.includes(checkIndexes) ? INDEXED : [];
-      expect(await redis.dbsize()).to.equal(names.length + indexed.length);
-      expect(await redis.pexpiretime('dated')).to.equal(4_102_444_800_000);
-      expect(await redis.ttl('lasting')).to.be.within(1_900_000_000, 2_000_000_000);
-      expect(await redis.call('AUTH', 'ada', 'lovelace')).to.equal('OK');
-      for (const check of CHECKS[archive] ?? []) await check(redis);
-    });
+  async function expectWhole(redis: Redis, archive: string): Promise<void> {
+    const names = Object.keys(VALUES);
+    await untilKeysAnswer(redis, names);
+    expect(await redis.mget(...names)).to.deep.equal(Object.values(VALUES));
+    const indexed = CHECKS[archive]?.includes(checkIndexes) ? INDEXED : [];
+    expect(await redis.dbsize()).to.equal(names.length + indexed.length);
+    expect(await redis.pexpiretime('dated')).to.equal(4_102_444_800_000);
+    expect(await redis.ttl('lasting')).to.be.within(1_900_000_000, 2_000_000_000);
+    expect(await redis.call('AUTH', 'ada', 'lovelace')).to.equal('OK');
+    for (const check of CHECKS[archive] ?? []) await check(redis);
   }
+
+  for (const archive of readdirSync(FIXTURES).filter((name) => name.startsWith('format-') && name !== MOVING))
+    it(`is whole: ${archive}`, async () => expectWhole(await open(archive), archive));
+
+  it('is whole after a restore from archive-1-0.4.0.tar.gz', async () => {
+    mkdirSync(join(dir, 'piazza-server'));
+    const redis = await open('archive-1-0.4.0.tar.gz');
+    const backup = join(dir, 'backup.rdb');
+    await archiveOutput('dump', backup, '--from', join(dir, 'plain'));
+    const { status, out, err } = await runClient(redis.options.port ?? 0, 'restore', '--users', backup);
+    expect(status, out + err).to.equal(0);
+    await expectWhole(redis, 'format-16-0.4.0.tar.gz');
+  });
 
   describeWith(redis7(), 'in the middle of a move', (program) => {
     // The source has counted `moved` to 3, and then set `late`. The last two writes are only in the spool.
