@@ -281,6 +281,17 @@ describe('the house', () => {
       expect(linesThat(others, (line) => /\.role = /.test(line))).to.deep.equal([]);
     });
 
+    // A script or a name can put any words into an error. `common/fault.ts` knows which of them a server has chosen.
+    it("decide by an error's kind and origin, and not by its text", () => {
+      const text = String.raw`\b(reply|answer|failure|refusal|checked|theirs|outcome|error|met)\??\.text\b`;
+      const search = String.raw`\.(startsWith|endsWith|includes|indexOf|match|search)\(| [!=]== `;
+      const matching = new RegExp(String.raw`${text}(${search})|\.(test|exec|has)\(${text}\)`);
+      // Transfers read what other servers answer to their own commands, and have nothing but the text.
+      const ours = sources.filter((file) => !/^src\/(transfer\/|common\/fault\.ts)/.test(file));
+      const isOnStatus = (line: string): boolean => /\bSimple\b|=== '[A-Z]+'\)/.test(line);
+      expect(linesThat(ours, (line) => matching.test(line) && !isOnStatus(line))).to.deep.equal([]);
+    });
+
     // npm links each program by name; without the first line the system does not know what runs it.
     it('that are programs begin with the line that starts them', () => {
       expect(textOf('build/launcher.ts')).to.match(/^#!\/usr\/bin\/env node\n/);

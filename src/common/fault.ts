@@ -5,9 +5,12 @@
  * other error, only idempotent commands may be retried, and a linearizability check must treat the operation as still
  * pending.
  *
+ * A code on which gateways and clients act is always a server's, also on the wire, because `usersError` keeps users
+ * from choosing one (protocol, L3). Only this file reads an error's text to decide something.
+ *
  * The table of errors in docs/guarantees.md is generated from `faults` below.
  */
-import { Failure } from './reply.ts';
+import { Failure, type FailureKind } from './reply.ts';
 
 interface FaultSpec {
   readonly definite: boolean;
@@ -16,7 +19,7 @@ interface FaultSpec {
   readonly text: string;
 }
 
-export const NOTHING_DONE = '; nothing was done';
+const NOTHING_DONE = '; nothing was done';
 
 const refused = (cause: string): string => `${cause}${NOTHING_DONE}`;
 const unknown = (cause: string): string => `the outcome of this write is not known: ${cause}`;
@@ -73,8 +76,29 @@ export const faults = {
 
 export type FaultCode = keyof typeof faults;
 
-/** Whether this text is that of a definite error, or quotes one. */
-export const saysNothingWasDone = (error: string): boolean => error.includes(NOTHING_DONE);
+/** The text of a definite error without its promise that nothing was done. Undefined for any other error. */
+export const withoutPromise = ({ text, origin }: Failure): string | undefined =>
+  origin === 'server' && text.endsWith(NOTHING_DONE) ? text.slice(0, -NOTHING_DONE.length) : undefined;
+
+/** Builds a definite error for which Piazza has no code of its own. */
+export const definiteError = (cause: string): Failure => new Failure(`ERR ${refused(cause)}`, 'definite');
+
+/**
+ * Whether a server has begun the error with these words. They must be its first words only: what follows may quote a
+ * user.
+ */
+export const beginsWith = ({ text, origin }: Failure, words: string): boolean =>
+  origin === 'server' && text.startsWith(words);
+
+/** The codes after which a gateway or a client sends a command again, or elsewhere, or doubts its outcome. */
+const RESERVED = /^(?:MOVED|ASK|TRYAGAIN|CLUSTERDOWN|NOREPLICAS|UNCERTAIN|NOTONCE)(?!\S)/;
+
+/** Prefixes `ERR` to a text that begins with a reserved code. */
+export const unreserved = (text: string): string => (RESERVED.test(text) ? `ERR ${text}` : text);
+
+/** Builds an error whose first words a user has chosen. */
+export const usersError = (text: string, kind: FailureKind = 'ordinary'): Failure =>
+  new Failure(unreserved(text), kind, 'user');
 
 /**
  * Builds a definite error. Its text is the code, the cause, and "nothing was done". `LIMIT` is for an input that is too
@@ -91,6 +115,9 @@ const SHORTAGE = 'LIMIT temporary: ';
 
 /** Builds the error for a state that passes, such as memory that other commands hold, or an index that is being built. */
 export const shortage = (cause: string): Failure => new Failure(`${SHORTAGE}${refused(cause)}`, 'shortage');
+
+/** Whether a received error is a shortage. */
+export const isShortage = (error: string): boolean => error.startsWith(SHORTAGE);
 
 /** Whether the error is a limit or a shortage. Redis would have run the command, so either undoes a transaction. */
 export const isLimit = ({ kind }: Failure): boolean => kind === 'limit' || kind === 'shortage';
@@ -140,7 +167,7 @@ const LOST =
 export const uncertain = (cause: UncertainCause, why: string = uncertainCauses[cause]): Failure =>
   new Failure(cause === 'answer-lost' ? LOST : `UNCERTAIN ${cause} ${unknown(why)}`, 'uncertain');
 
-export const isUncertain = ({ text }: Failure): boolean => text.startsWith('UNCERTAIN ');
+export const isUncertain = (failure: Failure): boolean => beginsWith(failure, 'UNCERTAIN ');
 
 const isCause = (word: string): word is UncertainCause => Object.hasOwn(uncertainCauses, word);
 

@@ -2,6 +2,7 @@
  * How a gateway introduces itself to a slave. This is outside `io/` because the simulator uses it, and cannot load
  * sockets in a browser.
  */
+import { ORIGINS } from '../redis/protocol/users-errors.ts';
 import { REAL_NAMES } from '../redis/commands/command-names.ts';
 
 /** A gateway's identity, by which slaves recognize the writes that they have already done (protocol, E1). */
@@ -16,8 +17,9 @@ const ID_DIGITS = 16;
 
 /**
  * The first command on a command link. Its flags tell the slave that the gateway acknowledges replies (`HEARD`, see
- * `gateway/heard.ts`), fetches long replies in parts (`PARTS`), and lets scripts and transactions delete all keys
- * (`FLUSH`). `names` lists the renamed commands, which also apply inside scripts (S6).
+ * `gateway/heard.ts`), fetches long replies in parts (`PARTS`), is told which errors a user has worded (`ORIGINS`),
+ * and lets scripts and transactions delete all keys (`FLUSH`). `names` lists the renamed commands, which also apply
+ * inside scripts (S6).
  */
 export const greetingOf = (
   { id, start }: GatewayName,
@@ -30,6 +32,16 @@ export const greetingOf = (
   `${start}`,
   'HEARD',
   'PARTS',
+  ORIGINS,
   ...(allowFlush ? ['FLUSH'] : []),
+  ...names.words,
+];
+
+/** The first command on a link for reads from replicas. */
+export const readerGreetingOf = (names = REAL_NAMES): readonly string[] => [
+  'PIAZZA',
+  'READER',
+  'PARTS',
+  ORIGINS,
   ...names.words,
 ];

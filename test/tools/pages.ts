@@ -26,6 +26,7 @@ const errorRows = (): Rows => [
     advice,
     text,
   ]),
+  ['`LIMIT temporary:`', 'yes', 'try again later', 'a state that passes is in the way; nothing was done'],
 ];
 
 const piazzaRows = (): Rows => [

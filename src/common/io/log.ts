@@ -10,6 +10,7 @@
 import { writeSync } from 'node:fs';
 
 import type { LogLevel, Threshold } from '../log-threshold.ts';
+import type { EventKind } from '../message/admin.ts';
 import { codeOf } from '../util/thrown.ts';
 
 /** In order of severity. */
@@ -20,7 +21,13 @@ export type { LogLevel };
 /** Values that a collector can search by name. In the text format they follow the message. */
 type Fields = Readonly<Record<string, string>>;
 
-export interface Log extends Readonly<Record<LogLevel, (text: string, fields?: Fields) => void>> {
+/** `topic` says what a line is about, for a log that filters lines. It is not written. */
+type Line = (text: string, fields?: Fields, topic?: Topic) => void;
+
+/** The kind of an event of the cluster, or `connecting` for the steps by which its servers find each other. */
+export type Topic = EventKind | 'connecting';
+
+export interface Log extends Readonly<Record<LogLevel, Line>> {
   /** A log that puts a name in front of each line. Names of nested logs are joined by dots. */
   child(name: string): Log;
   /** The adjustable log level. Omitted if this log's level cannot be changed. */

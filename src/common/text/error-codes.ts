@@ -13,3 +13,9 @@ const KNOWN: ReadonlySet<string> = new Set([...OF_REDIS.split(' '), ...Object.ke
 /** Maps unknown codes to `OTHER`. `code` may be followed by the cause of an UNCERTAIN error. */
 export const publicCodeOf = (code: string): string =>
   KNOWN.has(code.split(' ', 1)[0] ?? '') ? code : 'OTHER';
+
+/**
+ * The code under which an error is counted if a user has worded it, so that it does not pass for a server's trouble.
+ * `error` is its text or its code.
+ */
+export const usersCodeOf = (error: string): string => (error.split(' ', 1)[0] === 'ERR' ? 'ERR' : 'OTHER');

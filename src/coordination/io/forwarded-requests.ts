@@ -13,6 +13,7 @@
  *     TRANSFER           `SENTINEL FAILOVER`
  *     CROSSSLOT command client   reports a cross-slot command for the event log
  */
+import { beginsWith } from '../../common/fault.ts';
 import { dumpLoad } from '../../common/dump-load.ts';
 import type { CrossSlot } from '../../common/message/cross-slot.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
@@ -96,7 +97,7 @@ export function refusalIn(reply: Reply | undefined): Refusal {
  * taken effect despite an error reply.
  */
 export function forwardedReplyOf(args: readonly Buffer[], reply: Reply | undefined): Reply | undefined {
-  if (!(reply instanceof Failure) || !reply.text.startsWith('ERR ')) return reply;
+  if (!(reply instanceof Failure) || !beginsWith(reply, 'ERR ')) return reply;
   const row = piazzaSubcommandOf(args[1] ?? '');
   const isQuestion =
     row === undefined || row.isIdempotent === true || (row.name === 'move' && args.length === 2);

@@ -498,7 +498,8 @@ export class Leader {
     const { clusterId, heartbeatSecret } = this.#journal;
     const dir = resolve(config.dir);
     const isOther = source === 'others';
-    log.info(`${source === 'nobody' ? 'a new cluster' : 'the cluster'} ${clusterId}, metadata log in ${dir}`);
+    const which = source === 'nobody' ? 'a new cluster' : 'the cluster';
+    log.info(`${which} ${clusterId}, metadata log in ${dir}`, {}, 'connecting');
     if (isOther) log.warn(`${dir} had no metadata log, or not all of it: it was recovered from other voters`);
     this.#keyOf = heartbeatKeys(heartbeatSecret);
     const server = this.#leadership.name;

@@ -81,7 +81,7 @@ export class Forwarder {
   /**
    * Queues a command, which goes to the state machine at the end of its batch. `wrap` transforms the command's reply.
    */
-  forward(connection: Asker, routed: Routed | Failure, wrap?: TicketWrapper): void {
+  forward(connection: Asker, routed: Routed | Failure, wrap?: TicketWrapper, isOfScript = false): void {
     if (routed instanceof Failure) return connection.reply(routed);
     const deferred = connection.defer();
     const ticket = this.#deps.ways.get(connection.id)?.forwarded(routed, deferred) ?? deferred;
@@ -92,7 +92,11 @@ export class Forwarder {
     if (refusal !== undefined) return answered.answer(refusal);
     const reports = command.kind === 'split' ? command.parts.length : 1;
     this.#deps.tickets.add(
-      this.#deps.hearing.reported({ mark: connection.mark, reports }, isWrite(command), answered),
+      this.#deps.hearing.reported(
+        { mark: connection.mark, reports, isScript: isOfScript },
+        isWrite(command),
+        answered,
+      ),
     );
     this.#routed.push(command);
   }
@@ -132,7 +136,7 @@ export class Forwarder {
     const step = way?.transactionFor({ spec, args: request.args, database: connection.database });
     if (step === undefined) return this.#onKeys(connection, spec, request);
     this.#onStep(connection, step, (ticket) =>
-      onlyAnswer(connection.protocol === 3 ? withNulls(ticket) : ticket),
+      onlyAnswer(connection.protocol === 3 ? withNulls(ticket) : ticket, isScript(spec)),
     );
   }
 
@@ -214,6 +218,6 @@ export class Forwarder {
     ]);
     const routed = route(this.#deps.tickets.next, command.spec, { args, raw, keys: place.keys }, partitions);
     const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
-    this.forward(connection, isSplit ? split : naming(named.scripts, routed), wrap);
+    this.forward(connection, isSplit ? split : naming(named.scripts, routed), wrap, true);
   }
 }

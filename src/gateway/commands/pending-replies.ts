@@ -2,6 +2,8 @@
  * The commands that wait for a slave's reply. Passes each reply on to the command's ticket (the handle through which
  * its client is answered), and counts the error replies.
  */
+import { SIGN } from '../../redis/protocol/sign.ts';
+import { usersErrorIn } from '../../redis/protocol/users-errors.ts';
 import { causeOf, type UncertainReason } from '../../common/fault.ts';
 import { Numbered } from '../../common/util/numbered.ts';
 import { Failure, NO_LIST } from '../../common/reply.ts';
@@ -10,7 +12,7 @@ import type { GatewayHost } from './gateway-host.ts';
 import { causeIn, codeOf, isError, namingCause } from '../refusal.ts';
 import type { Forward } from '../state.ts';
 import { after } from './tickets.ts';
-import { publicCodeOf } from '../../common/text/error-codes.ts';
+import { publicCodeOf, usersCodeOf } from '../../common/text/error-codes.ts';
 
 export type Answer = Pick<Forward, 'request' | 'client' | 'write' | 'raw' | 'reply'> &
   Partial<Pick<Forward, 'lane'>>;
@@ -35,6 +37,7 @@ export class PendingReplies {
     if (ticket === undefined) return;
     if (raw === undefined) return ticket.answer(reply);
     if (isError(raw)) return this.#fail(ticket, raw, lane);
+    if (raw[0] === SIGN.bulkError) return this.#failForUser(ticket, usersErrorIn(raw));
     // A null is encoded anew, since it differs between RESP2 and RESP3. Other replies already have the client's form.
     if (isNull(raw)) ticket.answer(raw[0] === LIST ? NO_LIST : undefined);
     else ticket.answerRaw(raw);
@@ -43,6 +46,11 @@ export class PendingReplies {
   #fail(ticket: Ticket, raw: Buffer, lane: Answer['lane']): void {
     this.count(publicCodeOf(codeOf(raw)), causeIn(raw), lane);
     ticket.answerRaw(namingCause(raw));
+  }
+
+  #failForUser(ticket: Ticket, failure: Failure): void {
+    this.count(usersCodeOf(failure.text), undefined);
+    ticket.answer(failure);
   }
 
   /** Wraps the ticket of a FLUSHALL or FLUSHDB, to count an UNCERTAIN reply. `ended` is called whatever the outcome. */

@@ -3,6 +3,7 @@
  * write, so client libraries send it plain `EVAL` for reads. To match that, a script is run in its `_RO` form, which
  * all slave versions support, and the error at its first write is replaced by a replica's READONLY error.
  */
+import { beginsWith } from '../../common/fault.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, isList, type Reply } from '../../common/reply.ts';
 import { type CommandSpec, commandOf } from '../../redis/commands/registry.ts';
@@ -57,8 +58,8 @@ export function asReadOnly(given: CommandSpec, { args }: Request): Restated | un
 
 function asReplica(reply: Reply): Reply {
   if (!(reply instanceof Failure)) return reply;
-  if (reply.text === mayWrite.text) return readOnlyReplica;
-  const isWrite = reply.text.startsWith(onlyReads.text);
+  if (beginsWith(reply, mayWrite.text)) return readOnlyReplica;
+  const isWrite = beginsWith(reply, onlyReads.text);
   return isWrite ? new Failure(readOnlyReplica.text + reply.text.slice(onlyReads.text.length)) : reply;
 }
 

@@ -30,6 +30,8 @@ export interface Expected {
   readonly reports: number;
   /** A blocking command that ends with nil has no report. */
   readonly isBlocking?: true;
+  /** A script can return any status, also that of a search that has not started. */
+  readonly isScript?: boolean;
 }
 
 interface Open {
@@ -47,7 +49,7 @@ export class ReportedAnswers {
     this.#host = host;
   }
 
-  holding({ mark, reports, isBlocking }: Expected, ticket: Ticket): Ticket {
+  holding({ mark, reports, isBlocking, isScript }: Expected, ticket: Ticket): Ticket {
     const open: Open = { due: reports, release: undefined };
     if (mark !== undefined) this.#open.set(mark, open);
     const take = (hasValue: boolean, give: () => void): void => {
@@ -61,14 +63,13 @@ export class ReportedAnswers {
     };
     const isValue = (hasNoResult: boolean, isNil: boolean): boolean =>
       !hasNoResult && !(isNil && isBlocking === true);
+    const isWaiting = (reply: Reply): boolean => isScript !== true && hasNotStarted(reply);
     return {
       answer: (reply) =>
-        take(isValue(reply instanceof Failure || hasNotStarted(reply), isNil(reply)), () =>
-          ticket.answer(reply),
-        ),
+        take(isValue(reply instanceof Failure || isWaiting(reply), isNil(reply)), () => ticket.answer(reply)),
       answerRaw: (raw) =>
         take(
-          isValue(isError(raw) || (raw[0] === SIGN.simple && hasNotStarted(decodeReply(raw))), isNull(raw)),
+          isValue(isError(raw) || (raw[0] === SIGN.simple && isWaiting(decodeReply(raw))), isNull(raw)),
           () => ticket.answerRaw(raw),
         ),
     };

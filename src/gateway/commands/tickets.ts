@@ -1,4 +1,5 @@
 /** Wrappers for tickets (the callbacks that deliver a reply to a client), which observe or transform the reply. */
+import { usersErrorIn } from '../../redis/protocol/users-errors.ts';
 import type { Pausable } from '../../redis/session/client/client-pause.ts';
 import type { Finish } from '../../redis/session/dispatcher.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -6,7 +7,7 @@ import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import { withEncodedElements } from '../../redis/protocol/encoded-elements.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 import type { Protocol } from '../../redis/protocol/writer.ts';
-import { forNumbering } from '../refusal.ts';
+import { forNumbering, isError } from '../refusal.ts';
 
 export type TicketWrapper = (ticket: Ticket) => Ticket;
 
@@ -46,10 +47,15 @@ const ONE = '*1\r\n';
 
 /**
  * Unwraps the reply to a single command that was sent as a transaction. An error of the transaction passes unchanged.
+ * The wire does not tell the origin of an error inside the reply, so a script's counts as a user's.
  */
-export const onlyAnswer = (ticket: Ticket): Ticket => ({
+export const onlyAnswer = (ticket: Ticket, isScript = false): Ticket => ({
   answer: (reply) => ticket.answer(reply),
-  answerRaw: (raw) => ticket.answerRaw(raw[0] === ARRAY ? raw.subarray(ONE.length) : raw),
+  answerRaw: (raw) => {
+    if (raw[0] !== ARRAY) return ticket.answerRaw(raw);
+    const only = raw.subarray(ONE.length);
+    return isScript && isError(only) ? ticket.answer(usersErrorIn(only)) : ticket.answerRaw(only);
+  },
 });
 
 /**

@@ -2,7 +2,7 @@
  * One client's blocking command: sends it to the key's owner, interprets the replies, and finally answers the client.
  * The command's `BlockingRule` (`rule.ts`) describes how it blocks, and `blocked-clients.ts` controls the timing.
  */
-import { isLostPartition, refusalIn } from '../../common/fault.ts';
+import { beginsWith, isLostPartition, isUncertain, refusalIn } from '../../common/fault.ts';
 import { type Key, keysIn } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { Mark } from '../../common/mark.ts';
@@ -298,7 +298,7 @@ function findingOf(reply: Reply): Finding {
  * read can be repeated.
  */
 const isOfWrites = (reply: Reply): boolean =>
-  reply instanceof Failure && /^(?:UNCERTAIN|ABORTED) /.test(reply.text);
+  reply instanceof Failure && (isUncertain(reply) || beginsWith(reply, 'ABORTED '));
 
 const MINUS = 0x2d;
 

@@ -5,7 +5,7 @@
  * Some errors repeat what the client sent. As in Redis, such a text ends at the first zero byte, and line breaks become
  * blanks. Otherwise an argument could end the error's line and forge another reply.
  */
-import { fault } from '../../common/fault.ts';
+import { beginsWith, fault } from '../../common/fault.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { ELEMENTS_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { adviceFor } from './refused.ts';
@@ -20,8 +20,11 @@ export const sumOverflows = new Failure('ERR increment or decrement would overfl
 
 export const sumNotFinite = new Failure('ERR increment would produce NaN or Infinity');
 
-export const nonLocalKey = new Failure('ERR Script attempted to access a non local key in a cluster node');
-export const crossSlot = new Failure("CROSSSLOT Keys in request don't hash to the same slot");
+export const nonLocalKey = new Failure(
+  'ERR Script attempted to access a non local key in a cluster node',
+  'unsupported',
+);
+export const crossSlot = new Failure("CROSSSLOT Keys in request don't hash to the same slot", 'unsupported');
 
 export const tooLarge = fault('LIMIT');
 
@@ -33,7 +36,7 @@ export const tooMany = fault(
 export const wrongType = new Failure('WRONGTYPE Operation against a key holding the wrong kind of value');
 
 export const isWrongType = (reply: Reply): boolean =>
-  reply instanceof Failure && reply.text.startsWith('WRONGTYPE ');
+  reply instanceof Failure && beginsWith(reply, 'WRONGTYPE ');
 
 export const onlyStrings = new Failure(
   'ERR hashes, lists and sets need a finished upgrade: upgrade all servers of the cluster first',

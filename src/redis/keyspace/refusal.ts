@@ -5,7 +5,7 @@
  * returned, so that no command can forget to check for it. The code that runs commands (`../commands/run.ts`) catches
  * it; commands do not.
  */
-import { fault } from '../../common/fault.ts';
+import { fault, shortage } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';
 import { onlyStrings, tooLarge, wrongType } from '../commands/errors.ts';
 import { tooLargeYet } from '../commands/large-values.ts';
@@ -76,8 +76,7 @@ export const TOO_LONG = new Refusal(
 
 /** Undoes a whole script, also under `pcall`, and its transaction. Their other commands may rely on the search. */
 export const NOT_BUILT = new Refusal(
-  fault(
-    'LIMIT',
+  shortage(
     'the index is still being built, and this script or transaction cannot wait for it: send the search or FT.INFO by itself',
   ),
 );

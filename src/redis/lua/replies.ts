@@ -12,14 +12,15 @@ import { flat } from '../../common/util/add-to.ts';
 import {
   Double,
   Encoded,
-  PerProtocol,
   Failure,
+  type FailureKind,
   isList,
   type Listing,
   Members,
   NO_LIST,
   OK,
   Pairs,
+  PerProtocol,
   type Push,
   type Reply,
   Rows,
@@ -109,7 +110,7 @@ const LINE_CHARACTERS_MAX = 21_000;
 const line = (text: string): string =>
   Buffer.from(text.slice(0, LINE_CHARACTERS_MAX).replace(/[\r\n]/g, ' '), 'latin1').toString('utf8');
 
-export const failureOf = (text: string): Failure => new Failure(line(text));
+export const failureOf = (text: string, kind?: FailureKind): Failure => new Failure(line(text), kind);
 
 /**
  * The maximum nesting depth of a script's reply; a deeper table is replaced by Redis's error message. The limit stays

@@ -80,6 +80,6 @@ export function compile(text: Buffer): Script | Failure {
     return new Script(sha1(text), flags, programOf(source.replace(FIRST_LINE, ''), CHUNK, globals));
   } catch (error) {
     if (!(error instanceof SyntaxFaultError)) throw error;
-    return failureOf(`ERR Error compiling script (new function): ${error.message}`);
+    return failureOf(`ERR Error compiling script (new function): ${error.message}`, 'unsupported');
   }
 }

@@ -12,6 +12,7 @@
  * Resending a key overwrites any writes to it at the target. So a key is resent only if it was definitely modified in
  * the source.
  */
+import { beginsWith } from '../../common/fault.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, isList, OK, type Reply, Simple } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -61,7 +62,7 @@ const restless = new Failure(
 );
 const doubt = new Failure('a key was restored here meanwhile, or its owner has changed');
 
-const OF_FORMAT = /^ERR (DUMP payload version|Bad data format)/;
+const OF_FORMAT = ['ERR DUMP payload version', 'ERR Bad data format'];
 
 interface Wanted {
   readonly name: Buffer;
@@ -201,7 +202,7 @@ const noOk = new Failure('a reply to RESTORE that is not OK');
 
 const isOnlyOfRedis = ({ payload }: Dumped, reply: Reply): boolean =>
   reply instanceof Failure &&
-  OF_FORMAT.test(reply.text) &&
+  OF_FORMAT.some((words) => beginsWith(reply, words)) &&
   formatOfPayload(payload).version > VERSIONS.withFunctions;
 
 function* deleteUnchanged(stored: readonly Dumped[], family: Family): Asking<Left | Failure> {

@@ -15,10 +15,11 @@
  *      approximate size of the answers in the queue.
  *   3. Whatever is appended gets the next number. Everything with a number below `written` has been written.
  */
+import { encodeUsersError } from './users-errors.ts';
 import { addTo } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { invariant } from '../../common/invariant.ts';
-import type { Reply } from '../../common/reply.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
 import { type Protocol, type RespWriter, weightOf } from './writer.ts';
 
 /** A handle for a deferred answer. Use it exactly once. If the connection has closed, the answer is ignored. */
@@ -56,6 +57,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
   readonly #settling: Settling<Command>;
   /** Called with the size of a command's answer, when the answer is written or is queued behind a ticket. */
   onMeasured: (command: Command, bytes: number) => void = () => undefined;
+  #tellsOrigins = false;
   #first: Owed<Command> | undefined;
   #last: Owed<Command> | undefined;
   #closed = false;
@@ -102,6 +104,11 @@ export class AnswerQueue<Command extends Sized = Sized> {
     if (this.#first?.protocol === 2) return false;
     this.#write(undefined, bytes, 2);
     return true;
+  }
+
+  /** From now on, the other end is told which errors a user has worded (`users-errors.ts`). */
+  tellOrigins(): void {
+    this.#tellsOrigins = true;
   }
 
   /** Marks the last deferred answer as that of a blocking command, which may wait for ever. */
@@ -221,8 +228,10 @@ export class AnswerQueue<Command extends Sized = Sized> {
 
   #write(reply: Reply, raw: Buffer | undefined, protocol: Protocol, command?: Command): void {
     const before = this.#writer.size;
-    if (raw === undefined) this.#writer.write(reply, protocol);
-    else this.#writer.writeRaw(raw);
+    if (raw !== undefined) this.#writer.writeRaw(raw);
+    else if (this.#tellsOrigins && reply instanceof Failure && reply.origin === 'user')
+      this.#writer.writeRaw(encodeUsersError(reply));
+    else this.#writer.write(reply, protocol);
     const bytes = this.#writer.size - before;
     const sunk = this.usualAnswerBytes * (1 - SINKING);
     this.usualAnswerBytes = bytes > sunk ? bytes : sunk;

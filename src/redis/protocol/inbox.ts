@@ -3,7 +3,7 @@
  *
  *     parsed commands that were held back ─► a parse error ─► unparsed bytes
  */
-import { faults } from '../../common/fault.ts';
+import { fault, faults } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';
 import { bytesText } from '../../common/text/amounts.ts';
 import { lengthened } from '../../common/util/short-list.ts';
@@ -15,9 +15,10 @@ export type Offence = Exclude<Parsed, { kind: 'request' }>;
 export function failureOf(offence: Offence): Failure {
   if (offence.kind === 'broken') return new Failure(`ERR ${offence.why}`);
   const { why, bytesMaxHere } = offence;
-  if (bytesMaxHere === undefined) return new Failure(`LIMIT ${why} is ${faults.LIMIT.text}`);
-  return new Failure(
-    `LIMIT ${why} is too large for the memory of this server, which takes at most ${bytesText(bytesMaxHere)}; nothing was done`,
+  if (bytesMaxHere === undefined) return new Failure(`LIMIT ${why} is ${faults.LIMIT.text}`, 'limit');
+  return fault(
+    'LIMIT',
+    `${why} is too large for the memory of this server, which takes at most ${bytesText(bytesMaxHere)}`,
   );
 }
 

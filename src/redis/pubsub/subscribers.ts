@@ -16,7 +16,7 @@ import { databaseOf, keyBytes } from '../../common/ids.ts';
 import { isReport, type KeyChange } from '../../common/key-change.ts';
 import type { Mark } from '../../common/mark.ts';
 import { noteProgress } from '../../common/progress.ts';
-import { type Failure, isList, OK, Push, type Reply } from '../../common/reply.ts';
+import { Failure, isList, OK, Push, type Reply } from '../../common/reply.ts';
 import { encodeReply } from '../protocol/writer.ts';
 import { Channels, isAboutKeys, keyeventOf, keyspaceOf, type Listening, type Message } from './channels.ts';
 import { echoing } from '../commands/errors.ts';
@@ -391,6 +391,7 @@ export function asksForChanges({ name }: CommandSpec, args: readonly Buffer[]): 
   return kind !== undefined && args.slice(1).some((word) => isAboutKeys(kind, word.toString('latin1')));
 }
 
-const tooMany = echoing(
+const tooMany = new Failure(
   `LIMIT a connection can subscribe to at most ${SUBSCRIPTIONS_MAX} channels and patterns`,
+  'limit',
 );

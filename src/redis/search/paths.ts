@@ -5,7 +5,7 @@
 import { Failure } from '../../common/reply.ts';
 import { parsePath } from '../types/json/path/parser.ts';
 import type { Path } from '../types/json/path/path.ts';
-import { searchError } from './errors.ts';
+import { searchLimit } from './errors.ts';
 
 const PATH_BYTES_MAX = 16 << 10;
 const CACHED_BYTES_MAX = 256 << 10;
@@ -17,7 +17,7 @@ const longPaths = new Map<string, Path | Failure>();
 
 export function checkPathLength(text: string): void {
   if (text.length > PATH_BYTES_MAX)
-    throw searchError(`LIMIT a JSON path in an index or query has at most ${PATH_BYTES_MAX} bytes`);
+    throw searchLimit(`a JSON path in an index or query has at most ${PATH_BYTES_MAX} bytes`);
 }
 
 /** Returns undefined if the path is malformed. @throws Refusal if it is too long. */

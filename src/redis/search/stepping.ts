@@ -3,7 +3,7 @@
  * The client's later commands are held back meanwhile, so that they cannot overtake the search, and the search can
  * safely restart after a failover.
  */
-import { NOTHING_DONE } from '../../common/fault.ts';
+import { withoutPromise } from '../../common/fault.ts';
 import { type Reply, Failure } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
@@ -18,10 +18,9 @@ import { SIGN } from '../protocol/sign.ts';
 
 /** Replaces an error that claims that nothing was done, when FT.DROPINDEX DD has already deleted a batch. */
 function cutShort(reply: Reply): Reply {
-  if (!(reply instanceof Failure) || !reply.text.endsWith(NOTHING_DONE)) return reply;
-  return new Failure(
-    `ERR only some of the documents were deleted, so repeat the command: ${reply.text.slice(0, -NOTHING_DONE.length)}`,
-  );
+  const why = reply instanceof Failure ? withoutPromise(reply) : undefined;
+  if (why === undefined) return reply;
+  return new Failure(`ERR only some of the documents were deleted, so repeat the command: ${why}`);
 }
 
 const hasWritten = ({ kind }: CommandSpec, progress: string): boolean => kind === 'write' && progress !== '';

@@ -63,7 +63,10 @@ const onlyOwnClient = new Failure(
   'ERR unknown subcommand: this Sentinel has CLIENT ID, GETNAME, SETNAME and SETINFO',
 );
 
-const tooMany = new Failure(`LIMIT a Sentinel takes at most ${SUBSCRIPTIONS_MAX} subscriptions of a client`);
+const tooMany = new Failure(
+  `LIMIT a Sentinel takes at most ${SUBSCRIPTIONS_MAX} subscriptions of a client`,
+  'limit',
+);
 
 /** How to handle a query about the master. */
 type Verdict = 'answer' | 'wait' | 'hang-up';

@@ -1,4 +1,5 @@
 /** The read-only subcommands of ACL. Changes go to the coordination server (`coordination/settings/users.ts`). */
+import { beginsWith } from '../../common/fault.ts';
 import type { Accounts } from '../users/accounts.ts';
 import { denialOf, denialOfAbsent, denialText } from '../users/permission.ts';
 import type { Place } from '../users/databases.ts';
@@ -109,7 +110,7 @@ function dryRun({ users, names }: Accounts, [, , name, ...given]: readonly Buffe
   const denial = isKnown ? denialOf(user, checked.spec, words, place) : denialOfAbsent(user, words);
   if (denial !== undefined) return bytesOf(denialText(user.name, denial, true));
   if (isKnown) return OK;
-  return checked.text.startsWith('ERR unknown') ? notFound : checked;
+  return beginsWith(checked, 'ERR unknown') ? notFound : checked;
 }
 
 /** The words after `ACL` that change users, and so go to the coordination server. */

@@ -34,6 +34,8 @@ export interface DispatcherConnection extends Spectator, BlockingClient, LinkCon
   diversion?: Diversion | undefined;
   /** Called before a large reply to a read. Returns true if the command is held back instead, to run again later. */
   awaitsRoom?(bytes: number): boolean;
+  /** From now on, the other end is told which errors a user has worded. */
+  tellOrigins?(): void;
   /** Where the client's commands are counted when they are answered. */
   figures?: CommandFigures | undefined;
   /** Called for a command that is refused before it gets here, because it is too large. */

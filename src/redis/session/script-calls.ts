@@ -4,6 +4,7 @@
  * Commands are recorded where the script runs. The script's client is known there only if it is connected to this
  * process, and is not in a transaction.
  */
+import { isPassedOn } from '../scripting/endings.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -69,7 +70,7 @@ interface Script {
 }
 
 const passesOn = (reply: Reply, error: Failure | undefined): boolean =>
-  error !== undefined && reply instanceof Failure && reply.text.startsWith(error.text);
+  error !== undefined && reply instanceof Failure && isPassedOn(error, reply.text);
 
 class Run implements RunObserver {
   readonly #deps: ScriptCallsDeps;

@@ -355,7 +355,7 @@ export class ControlLink {
     this.#dials = 0;
     this.#lost = undefined;
     this.#cancelTimeout?.();
-    this.#log.info(`registered with the coordination server at ${formatAddress(server)}`);
+    this.#log.info(`registered with the coordination server at ${formatAddress(server)}`, {}, 'connecting');
     this.#isWaitTold = false;
     this.#refusal = undefined;
   }

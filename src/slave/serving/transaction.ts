@@ -2,6 +2,7 @@
  * A transaction as one write: each command is evaluated on top of those before it, and all their effects make one log
  * entry. So every follower has either the whole transaction or nothing of it.
  */
+import { isLimit } from '../../common/fault.ts';
 import type { Data } from '../../redis/keyspace/data.ts';
 import { changedLibraries, type Libraries } from '../../redis/scripting/libraries.ts';
 import { librariesOrderIn } from '../../redis/session/functions.ts';
@@ -49,13 +50,10 @@ function change(scripts: Functions, { args }: Queued): Reply {
   return OK;
 }
 
-/** RediSearch's errors about the LIMIT option of a query begin with the same word as Piazza's limits. */
-const OWN_LIMIT = /^LIMIT (?!requires two arguments|needs two numeric arguments|exceeds maximum of)/;
-
 /** Aborts the transaction if it has hit a limit. All its commands share one script time limit (L4). */
 function checkOutcome(reply: Reply, isLate: () => boolean): void {
   if (isLate()) throw TOO_SLOW;
   // Abort on a Piazza-specific limit, since later commands assume that this one ran as in Redis. For example, a DEL
   // after a failed LRANGE would lose the data.
-  if (reply instanceof Failure && OWN_LIMIT.test(reply.text)) throw new Refusal(reply);
+  if (reply instanceof Failure && isLimit(reply)) throw new Refusal(reply);
 }

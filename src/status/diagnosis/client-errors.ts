@@ -26,7 +26,7 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['NOSPACE', 'a disk was almost full: free space, or delete keys'],
   ['DAMAGED', 'a slave had damaged data, and no sound replica: see "salvage" in docs/emergencies.md'],
   ['OOM', 'the data has reached maxmemory: raise it, or delete keys'],
-  ['LIMIT', 'a key, value, command or search index was too large: the error names the limit'],
+  ['LIMIT', 'a key, value, command or search index was too large, or met a shortage: the error says which'],
   [
     'READONLY',
     'a client writes to a read port, or during a move: give it the port for clients, or end the move',

@@ -7,6 +7,7 @@
  */
 import { randomBytes, randomInt } from 'node:crypto';
 
+import { isShortage } from '../../common/fault.ts';
 import { type Partition, partition as partitionAt } from '../../common/ids.ts';
 import { versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import { move } from '../../common/message/value-shapes.ts';
@@ -318,8 +319,9 @@ export class MoveApi {
 }
 
 function isPassing(error: PiazzaError): boolean {
+  const text = `${error.code} ${error.message}`;
   if (error instanceof RefusedError)
-    return judge({ kind: 'refused', text: `${error.code} ${error.message}` }, 'read') === 'again';
+    return isShortage(text) || judge({ kind: 'refused', text }, 'read') === 'again';
   return !(error instanceof AbortedError) && ['UNREACHABLE', 'TIMEOUT', 'UNCERTAIN'].includes(error.code);
 }
 

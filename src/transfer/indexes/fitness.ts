@@ -2,6 +2,7 @@
  * Decides which search indexes Piazza supports. An unsupported index stops a load or a move, unless it is skipped by
  * name (protocol, Q4).
  */
+import { withoutPromise } from '../../common/fault.ts';
 import { Refusal } from '../../redis/keyspace/refusal.ts';
 import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
 import type { Definition } from '../../redis/search/definition/definition.ts';
@@ -18,7 +19,8 @@ export function definitionOf({ command, lack }: Pick<CatalogItem, 'command' | 'l
   try {
     return lack ?? parseDefinition(command);
   } catch (error) {
-    if (error instanceof Refusal) return error.failure.text.replace(/^(ERR|LIMIT) /, '');
+    if (error instanceof Refusal)
+      return (withoutPromise(error.failure) ?? error.failure.text).replace(/^(ERR|LIMIT) /, '');
     throw error;
   }
 }

@@ -22,7 +22,8 @@ import { itemOfInfo, listIn, textIn } from './info-reader.ts';
 type Asked = Pick<Server, 'name' | 'ask'>;
 type Items = readonly CatalogItem[];
 
-const NO_INDEX = /unknown index|no such index|not found/i;
+/** An error about permissions may quote the index's name, and so is never taken for a missing index. */
+const NO_INDEX = /^(?!NOPERM .*permission).*(?:unknown index|no such index|not found)/i;
 
 /** Whether the error means that the server has no search, like a Piazza with several partitions. */
 export const lacksSearch = (error: string): boolean =>

@@ -1,13 +1,15 @@
 /** When a gateway passes on the reply to a marked command. */
 import { expect } from 'chai';
 
+import { interimReply } from '../../../src/redis/search/steps.ts';
+import type { Reply } from '../../../src/common/reply.ts';
 import { markOf } from '../../../src/common/mark.ts';
 import { ReportedAnswers } from '../../../src/gateway/commands/reported-answers.ts';
 
 const mark = markOf({ server: 'here', client: 1, number: 1, isTracked: true });
 
 /** The reply has come, and its report has not. */
-function replied() {
+function replied(reply: Reply = Buffer.from('value'), isScript = false) {
   const happened: string[] = [];
   const pings: (() => void)[] = [];
   const answers = new ReportedAnswers({
@@ -18,7 +20,7 @@ function replied() {
     unreported: () => void happened.push('flush'),
   });
   const answer = (): void => void happened.push('reply');
-  answers.holding({ mark, reports: 1 }, { answer, answerRaw: answer }).answer(Buffer.from('value'));
+  answers.holding({ mark, reports: 1, isScript }, { answer, answerRaw: answer }).answer(reply);
   expect(happened).to.deep.equal([]);
   return { answers, happened, catchUp: () => pings.shift()?.() };
 }
@@ -34,6 +36,12 @@ describe('the reply to a marked command', () => {
 
   it("voids its client's cache if the gateway catches up without the report", () => {
     const { happened, catchUp } = replied();
+    catchUp();
+    expect(happened).to.deep.equal(['flush', 'reply']);
+  });
+
+  it('does so for a script, too, whose status imitates a search that has read nothing', () => {
+    const { happened, catchUp } = replied(interimReply('wait'), true);
     catchUp();
     expect(happened).to.deep.equal(['flush', 'reply']);
   });

@@ -17,6 +17,26 @@ export const work: readonly Bug[] = [
     ],
   },
   {
+    name: 'imitated-limit-undoes-transaction',
+    rule: 'L3',
+    leavesOut: "A limit is known by its text, so a script's own error undoes its transaction.",
+    test: 'test/redis/scripting/endings.test.ts',
+    edits: [
+      {
+        file: 'src/slave/serving/transaction.ts',
+        find: 'isLimit(reply)',
+        replace: "reply.text.startsWith('LIMIT ')",
+      },
+    ],
+  },
+  {
+    name: 'passed-limit-keeps-transaction',
+    rule: 'L3',
+    leavesOut: 'A limit that a script passes on loses its kind, so the rest of its transaction is done.',
+    test: 'test/redis/scripting/endings.test.ts',
+    edits: [{ file: 'src/redis/scripting/endings.ts', find: 'passed.kind,', replace: "'ordinary'," }],
+  },
+  {
     name: 'long-script-overtaken',
     rule: 'L11',
     leavesOut: 'A script that is interrupted waits alone, so the commands behind it run first.',

@@ -66,14 +66,16 @@ describe('a script', () => {
     expect(run(`${count} redis.pcall('incr', 'text') return 1`, { text: 'a' }).left).to.deep.equal(['k=1']);
   });
 
-  it('keeps what it did before an error with `keep`, and then has no code that says otherwise', () => {
+  it('keeps what it did before an error with `keep`, whatever the error says, unless it is a limit', () => {
     const count = "redis.call('incr', 'k') redis.call('publish', 'c', 'm') ";
     const kept = (text: string) =>
       run(count + text, {}, { scripts: interpreter().within(1, undefined, 'keep') });
     expect(kept("error('no')")).to.deep.include({ reply: 'ERR user_script:1: no', left: ['k=1'] });
     expect(kept("error('no')").writeSet.messages).to.have.length(1);
-    for (const code of ['LIMIT', 'NOSPACE', 'ABORTED', 'TRYAGAIN'])
-      expect(kept(`error({err='${code} x'})`)).to.deep.include({ reply: `ERR ${code} x`, left: ['k=1'] });
+    for (const said of ['LIMIT x', 'NOSPACE x', 'ABORTED x', fault('LIMIT').text])
+      expect(kept(`error({err='${said}'})`)).to.deep.include({ reply: said, left: ['k=1'] });
+    expect(kept("error({err='TRYAGAIN x'})")).to.deep.include({ reply: 'ERR TRYAGAIN x', left: ['k=1'] });
+    expect(kept("error('because ' .. redis.pcall('set', ('k'):rep(70000), 1).err)").left).to.deep.equal([]);
     expect(kept('while true do end').left).to.deep.equal([]);
     const limited = kept("redis.call('set', ('k'):rep(70000), 1)");
     expect([limited.reply.slice(0, 6), limited.left]).to.deep.equal(['LIMIT ', []]);
@@ -99,6 +101,10 @@ describe('a script', () => {
       'NOREPLICAS x',
       'ASK 1 a:1',
       'UNCERTAIN x',
+      'UNCERTAIN',
+      'TRYAGAIN\tx',
+      'NOTONCE 1 x',
+      'NOREPLICAS Not enough good replicas to write.',
     ])
       expect(run(`return {err='${said}'}`).reply).to.equal(`ERR ${said}`);
   });

@@ -68,7 +68,9 @@ describe('a transaction that searches an index during its build', () => {
     for (const code of ['TRYAGAIN', 'MOVED', 'UNCERTAIN', 'LIMIT']) {
       const search = count(`${code}\rx`);
       const replies = client.say(search, 'MULTI', 'SET k v', search, 'EXEC');
-      expect(JSON.stringify(replies[0])).to.include(`ERR ${code} x: no such index`);
+      expect(JSON.stringify(replies[0])).to.include(
+        `"${code === 'LIMIT' ? '' : 'ERR '}${code} x: no such index`,
+      );
       expect(replies.at(-1)).to.deep.equal(['OK', replies[0]]);
     }
   });
@@ -159,7 +161,7 @@ describe('a transaction that searches an index during its build', () => {
 
 describe('a script that searches an index during its build', () => {
   const SCRIPT = "EVAL redis.call('INCR','n');return(redis.call('FT.SEARCH','i','*','LIMIT',0,0)) 1 n";
-  const REFUSED = /^-LIMIT the index is still being built.*,\$-1$/;
+  const REFUSED = /^-LIMIT temporary: the index is still being built.*,\$-1$/;
 
   it('finishes a short build', () => {
     const slave = new SearchingSlave();
@@ -198,7 +200,7 @@ describe('a script that searches an index during its build', () => {
 });
 
 describe('a search of an index that is not committed', () => {
-  const REFUSED = /^-LIMIT the index is still being built/;
+  const REFUSED = /^-LIMIT temporary: the index is still being built/;
   const script = (call: string): string =>
     `EVAL ${call}return(redis.call('FT.SEARCH','j','*','LIMIT',0,0)) 0`;
 

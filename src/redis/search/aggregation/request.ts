@@ -1,6 +1,6 @@
 /** The arguments of FT.AGGREGATE. The names of properties and the arguments of reducers are checked when the pipeline is built. */
 import type { Definition } from '../definition/definition.ts';
-import { searchError, unsupported } from '../errors.ts';
+import { searchError, searchLimit, unsupported } from '../errors.ts';
 import { asciiLowerCaseOf } from '../expressions/functions/strings.ts';
 import { checkExpressionBytes } from '../expressions/parser.ts';
 import { Arguments } from '../results/arguments.ts';
@@ -99,10 +99,10 @@ function readSteps(args: Arguments, plan: Plan, options: QueryOptions, settings:
     if (!readPlanOption(args, plan, settings)) plan.steps.push(readStep(args));
     stepArguments += remaining - args.remaining;
     if (stepArguments > STEP_ARGUMENTS_MAX)
-      throw searchError(`LIMIT the steps of FT.AGGREGATE have at most ${STEP_ARGUMENTS_MAX} arguments`);
+      throw searchLimit(`the steps of FT.AGGREGATE have at most ${STEP_ARGUMENTS_MAX} arguments`);
   }
   if (plan.steps.filter(({ kind }) => kind === 'group').length > GROUPINGS_MAX)
-    throw searchError(`LIMIT FT.AGGREGATE has at most ${GROUPINGS_MAX} GROUPBY steps`);
+    throw searchLimit(`FT.AGGREGATE has at most ${GROUPINGS_MAX} GROUPBY steps`);
   checkExpressionBytes(
     plan.steps.reduce((sum, step) => sum + ('expression' in step ? step.expression.length : 0), 0),
   );

@@ -3,7 +3,7 @@
  * memory of the partition's owner. So a read either returns rows of that one snapshot, or fails with `Cursor not
  * found`.
  */
-import { fault } from '../../../common/fault.ts';
+import { fault, shortage } from '../../../common/fault.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { below, type Prng } from '../../../common/util/prng.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
@@ -22,12 +22,9 @@ const READS_KEPT = 64;
 const ID_HALVES = 2 ** 23;
 
 const TOO_MANY = searchError(`INDEX_CURSOR_LIMIT of ${CURSORS_MAX} has been reached for an index`);
-const TOO_LARGE = new Refusal(
-  fault(
-    'LIMIT',
-    'the rows of all cursors may take 512 MiB (less on a small server): LOAD fewer fields, or close other cursors',
-  ),
-);
+const ROWS_LIMIT = 'the rows of all cursors may take 512 MiB (less on a small server)';
+const TOO_LARGE = new Refusal(fault('LIMIT', `${ROWS_LIMIT}: LOAD fewer fields`));
+const NO_ROOM = new Refusal(shortage(`${ROWS_LIMIT}: LOAD fewer fields, or close other cursors`));
 
 interface Opening {
   readonly definition: Definition;
@@ -89,7 +86,7 @@ export class Cursors {
     this.forgetIdle();
     if (this.countOf(opening.definition.name) >= CURSORS_MAX) throw TOO_MANY;
     if ([...this.#open.values()].reduce((sum, one) => sum + one.memory.bytes, memory.bytes) > this.#bytesMax)
-      throw TOO_LARGE;
+      throw memory.bytes > this.#bytesMax ? TOO_LARGE : NO_ROOM;
     let id = 0;
     while (id === 0 || this.#open.has(id))
       id = below(random, ID_HALVES) * ID_HALVES + below(random, ID_HALVES);

@@ -2,6 +2,8 @@
  * FT.DROPINDEX and FT.DROP. Documents are deleted in batches, and the definition with the last batch (protocol, Q2). So
  * if a drop is interrupted, the index still exists and the command can be retried.
  */
+import { Refusal } from '../../keyspace/refusal.ts';
+import { definiteError } from '../../../common/fault.ts';
 import { key } from '../../../common/ids.ts';
 import { OK, type Reply } from '../../../common/reply.ts';
 import { checksum } from '../../../common/util/checksum.ts';
@@ -26,8 +28,8 @@ const CHANGED = searchError(
   'ERR the index was changed, or its database swapped, while its documents were being deleted: some of them are gone',
 );
 
-const OTHER_DATABASE = searchError(
-  'ERR the documents of an index are in database 0: SELECT 0 to delete them; nothing was done',
+const OTHER_DATABASE = new Refusal(
+  definiteError('the documents of an index are in database 0: SELECT 0 to delete them'),
 );
 
 export const ftDrop: SearchCommand = (call) => {

@@ -9,7 +9,7 @@ import { parseDefinition } from '../definition/parser.ts';
 import type { SearchIndex } from '../index/search-index.ts';
 import { type Call, wordAt } from './call.ts';
 import { endOfClass } from '../../commands/glob-places.ts';
-import { searchError } from '../errors.ts';
+import { noSuchIndex, searchError } from '../errors.ts';
 
 export interface Target {
   readonly definition: Definition;
@@ -53,18 +53,12 @@ export function targetOf(call: Call, name: string, access: Access): Target | und
 }
 
 /**
- * This error begins with the client's text. A name such as `TRYAGAIN x` must not pass for an error code, on which
- * gateways and clients would act.
- */
-const noSuchIndex = (name: string): string => `${/^[A-Z]+\s/.test(name) ? 'ERR ' : ''}${name}: no such index`;
-
-/**
  * The index that a command reads. `missing` is the error for an unknown index; it differs by command, and programs
  * match its text.
  */
 export function queried(call: Call, missing?: string): Target {
   const target = targetOf(call, wordAt(call, 1), 'read');
-  if (target === undefined) throw searchError(missing ?? noSuchIndex(wordAt(call, 1)));
+  if (target === undefined) throw missing === undefined ? noSuchIndex(wordAt(call, 1)) : searchError(missing);
   return target;
 }
 

@@ -1,5 +1,5 @@
 /** Parses FT.CREATE and FT.ALTER, with the errors of RediSearch. The parser does not know which indexes exist. */
-import { searchError, unsupported } from '../errors.ts';
+import { searchError, searchLimit, unsupported } from '../errors.ts';
 import { filterOf } from '../expressions/index-filter.ts';
 import { lowerCaseOf } from '../text/case.ts';
 import { Arguments } from '../results/arguments.ts';
@@ -91,8 +91,7 @@ function parseHead(args: Arguments): Head {
 
 function definitionOf(name: string, { settings, lists, options }: Head): Definition {
   const { PREFIX: prefixes = [], STOPWORDS: stopwords } = lists;
-  if (prefixes.length > PREFIXES_MAX)
-    throw searchError(`LIMIT an index has at most ${PREFIXES_MAX} prefixes`);
+  if (prefixes.length > PREFIXES_MAX) throw searchLimit(`an index has at most ${PREFIXES_MAX} prefixes`);
   return {
     name,
     keyType: keyTypeOf(settings.ON),
@@ -161,6 +160,5 @@ function checkPath(field: Field, index: string): void {
 
 function checkSize(command: readonly Buffer[]): void {
   const bytes = command.reduce((sum, word) => sum + word.length + WORD_OVERHEAD_BYTES, 0);
-  if (bytes > BYTES_MAX)
-    throw searchError(`LIMIT the definition of an index has at most ${BYTES_MAX >> 10} KiB`);
+  if (bytes > BYTES_MAX) throw searchLimit(`the definition of an index has at most ${BYTES_MAX >> 10} KiB`);
 }

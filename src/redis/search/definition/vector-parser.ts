@@ -1,5 +1,5 @@
 /** Parses what follows VECTOR in a schema. */
-import { searchError, unsupported } from '../errors.ts';
+import { searchError, searchLimit, unsupported } from '../errors.ts';
 import type { Arguments } from '../results/arguments.ts';
 import { HNSW_PRESET, type NumericField, type VectorField } from './definition.ts';
 import { accepted, expected } from './keywords.ts';
@@ -32,8 +32,7 @@ export function parseVector(args: Arguments): Parameters {
   if (type === undefined) throw missing('TYPE');
   if (dimensions === undefined) throw missing('DIM');
   if (metric === undefined) throw missing('DISTANCE_METRIC');
-  if (dimensions > DIMENSIONS_MAX)
-    throw searchError(`LIMIT a vector has at most ${DIMENSIONS_MAX} dimensions`);
+  if (dimensions > DIMENSIONS_MAX) throw searchLimit(`a vector has at most ${DIMENSIONS_MAX} dimensions`);
   return { algorithm, type, dimensions, metric, ...HNSW_PRESET, ...tuning };
 }
 

@@ -1,7 +1,7 @@
 /** The grammar of the expressions of APPLY and FILTER. */
 import { noteProgress } from '../../../common/progress.ts';
 import type { Refusal } from '../../keyspace/refusal.ts';
-import { searchError } from '../errors.ts';
+import { searchError, searchLimit } from '../errors.ts';
 import { isFunction } from './functions/table.ts';
 import { numberIn, stringIn, type Token, tokensOf } from './lexer.ts';
 import { NULL, type Value } from './value.ts';
@@ -44,7 +44,7 @@ const EXPRESSION_BYTES_MAX = 512 * 1024;
 
 export function checkExpressionBytes(bytes: number): void {
   if (bytes > EXPRESSION_BYTES_MAX)
-    throw searchError(`LIMIT expressions have at most ${EXPRESSION_BYTES_MAX} bytes`);
+    throw searchLimit(`expressions have at most ${EXPRESSION_BYTES_MAX} bytes`);
 }
 
 export function parseExpression(source: string): Expression {
@@ -86,7 +86,7 @@ class Parser {
   #nested(level: number): Expression {
     this.#depth += 1;
     if (this.#depth > EXPRESSION_DEPTH_MAX)
-      throw searchError(`LIMIT an expression may be nested at most ${EXPRESSION_DEPTH_MAX} levels deep`);
+      throw searchLimit(`an expression may be nested at most ${EXPRESSION_DEPTH_MAX} levels deep`);
     const expression = this.#chain(level);
     this.#depth -= 1;
     return expression;

@@ -2,7 +2,7 @@
  * A pausable pass over the matching rows (documents). Rows vary widely in cost, so the pass yields after a fixed amount
  * of work rather than a fixed number of rows.
  */
-import { searchError } from '../errors.ts';
+import { searchLimit } from '../errors.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';
 import type { RowList } from '../index/visible-rows.ts';
@@ -27,7 +27,7 @@ export class Traversal {
   spend(effort: number): void {
     this.effort += effort;
     if (this.effort > ROW_EFFORT_MAX)
-      throw searchError('LIMIT the words of the query occur too often in one document');
+      throw searchLimit('the words of the query occur too often in one document');
   }
 
   *visit(rows: RowList, visitor: Visitor): Work {

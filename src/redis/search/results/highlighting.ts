@@ -4,7 +4,7 @@ import { KeyMap } from '../../../common/util/key-map.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 import type { TextField } from '../definition/definition.ts';
 import { languageNamed } from '../definition/languages.ts';
-import { searchError } from '../errors.ts';
+import { searchLimit } from '../errors.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Matches } from '../matching/matches.ts';
 import { STEMMED_LENGTH_MIN } from '../text/stemmer.ts';
@@ -64,7 +64,7 @@ function* styled(text: Buffer, style: FieldStyle, termOf: TermOf, snapshot: Snap
   const hits = field.flags.has('NOINDEX') ? [] : yield* hitsIn(text, field, termOf, snapshot);
   const bytes = text.length + hits.length * (open.length + close.length + (summary?.separator.length ?? 0));
   if (bytes > STYLED_BYTES_MAX)
-    throw searchError(`LIMIT a highlighted text has at most ${STYLED_BYTES_MAX >> 20} MiB`);
+    throw searchLimit(`a highlighted text has at most ${STYLED_BYTES_MAX >> 20} MiB`);
   snapshot.memory.take(bytes);
   const result = yield* styledText(text.toString('latin1'), hits, style, snapshot.memory);
   snapshot.memory.release(hits.length * HIT_BYTES + bytes);

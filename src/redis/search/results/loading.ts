@@ -8,7 +8,7 @@ import { listed } from '../../types/json/text/joining.ts';
 import { unquoted } from '../../types/json/text/strings.ts';
 import { type Definition, type Field, fieldNamed } from '../definition/definition.ts';
 import type { SearchDocument } from '../document.ts';
-import { searchError } from '../errors.ts';
+import { searchError, searchLimit } from '../errors.ts';
 import { MultiValue, NULL, type Value } from '../expressions/value.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Arguments } from './arguments.ts';
@@ -34,7 +34,7 @@ export function readProperties(list: Arguments, option: 'RETURN' | 'LOAD'): Prop
   const properties: Property[] = [];
   while (list.remaining > 0) {
     if (properties.length === PROPERTIES_MAX)
-      throw searchError(`LIMIT ${option} takes at most ${PROPERTIES_MAX} properties`);
+      throw searchLimit(`${option} takes at most ${PROPERTIES_MAX} properties`);
     const word = list.text(option);
     const source = option === 'LOAD' && word.startsWith('@') ? word.slice(1) : word;
     properties.push({ source, name: list.accept('AS') ? readAlias(list, option) : source });
@@ -102,7 +102,7 @@ function multiValueOf(first: Node, matches: readonly Node[]): MultiValue | undef
   const single = nodes.isArray(first) ? nodes.childAt(first, 0) : first;
   if (single === undefined) return undefined;
   if (matches.reduce((sum, { at, end }) => sum + end - at + 1, 0) > MATCHES_BYTES_MAX)
-    throw searchError(`LIMIT the matches of a path have at most ${MATCHES_BYTES_MAX >> 20} MiB`);
+    throw searchLimit(`the matches of a path have at most ${MATCHES_BYTES_MAX >> 20} MiB`);
   return new MultiValue(valueOf(single), listed(matches.map(nodes.textOf), '[]').toString('latin1'));
 }
 

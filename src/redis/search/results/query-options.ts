@@ -1,7 +1,7 @@
 /** Parses the options that FT.SEARCH and FT.AGGREGATE share, and builds the query request from them. */
 import { type Definition, type TextField } from '../definition/definition.ts';
 import { languageNamed, refuseUnsupportedLanguage } from '../definition/languages.ts';
-import { searchError, unsupported } from '../errors.ts';
+import { searchError, searchLimit, unsupported } from '../errors.ts';
 import type { MatchOptions } from '../matching/matches.ts';
 import { scorerNamed } from '../matching/scorers.ts';
 import { parseQuery } from '../query/parser.ts';
@@ -144,7 +144,7 @@ function readParams(args: Arguments, { params }: QueryOptions): void {
   while (list.remaining > 0) {
     const name = list.text('PARAMS');
     if (name.length > PARAMETER_NAME_BYTES_MAX)
-      throw searchError(`LIMIT the name of a parameter has at most ${PARAMETER_NAME_BYTES_MAX} bytes`);
+      throw searchLimit(`the name of a parameter has at most ${PARAMETER_NAME_BYTES_MAX} bytes`);
     if (params.has(name)) throw searchError(`Duplicate parameter \`${name}\``);
     params.set(name, list.bytes('PARAMS'));
   }

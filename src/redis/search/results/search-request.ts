@@ -1,7 +1,7 @@
 /** The arguments of FT.SEARCH. */
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { type Definition, fieldNamed } from '../definition/definition.ts';
-import { searchError, unsupported } from '../errors.ts';
+import { searchError, searchLimit, unsupported } from '../errors.ts';
 import type { Query } from '../query/query.ts';
 import type { SearchSettings } from '../settings.ts';
 import { Arguments } from './arguments.ts';
@@ -101,8 +101,8 @@ function readSearchOption(args: Arguments, options: SearchOptions): void {
   args.skip();
   read(args, options);
   if (options.filters.length + options.styles.length > REPEATED_OPTIONS_MAX)
-    throw searchError(
-      `LIMIT a search has at most ${REPEATED_OPTIONS_MAX} FILTER, GEOFILTER, HIGHLIGHT and SUMMARIZE options in total`,
+    throw searchLimit(
+      `a search has at most ${REPEATED_OPTIONS_MAX} FILTER, GEOFILTER, HIGHLIGHT and SUMMARIZE options in total`,
     );
 }
 

@@ -6,7 +6,7 @@ import type { Pattern } from '../query/query.ts';
 import type { SearchSettings } from '../settings.ts';
 import type { Work } from '../work.ts';
 import type { Dictionary } from './dictionary.ts';
-import { searchError } from '../errors.ts';
+import { searchLimit } from '../errors.ts';
 
 export interface Expansion {
   readonly ids: number[];
@@ -72,7 +72,7 @@ function testOf({ kind, text }: Pattern): (candidate: string) => boolean {
   if (kind === 'prefix') return () => true;
   if (kind === 'suffix') return (candidate) => candidate.endsWith(text);
   if (text.length > WILDCARD_BYTES_MAX)
-    throw searchError(`LIMIT a wildcard or infix has at most ${WILDCARD_BYTES_MAX} bytes`);
+    throw searchLimit(`a wildcard or infix has at most ${WILDCARD_BYTES_MAX} bytes`);
   // Avoid `includes`, whose worst case is O(pattern × text).
   if (kind === 'infix') return matcherOf(`*${text.replace(/[*?[\\]/g, '\\$&')}*`);
   const glob = text.replace(/\\[^]|\[/g, (found) => (found === '[' ? '\\[' : found));

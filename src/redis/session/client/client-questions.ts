@@ -2,7 +2,7 @@
  * The CLIENT subcommands that are broadcast to all servers. A `Spread` says how long to wait for the other servers, and
  * how to merge their replies with the local one.
  */
-import { uncertain } from '../../../common/fault.ts';
+import { beginsWith, uncertain } from '../../../common/fault.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { isWord } from '../../commands/parse/word.ts';
@@ -34,7 +34,7 @@ const ifAllAnswered =
 
 /** Whether a server's reply is a real error. "No such client" or "No such user" only means it had nothing to close. */
 const isRefusal = (answer: Reply): boolean =>
-  answer instanceof Failure && !answer.text.startsWith('ERR No such ');
+  answer instanceof Failure && !beginsWith(answer, 'ERR No such ');
 
 const sumOf = (answers: readonly Reply[]): number =>
   answers.reduce<number>((sum, answer) => sum + (typeof answer === 'number' ? answer : 0), 0);

@@ -7,6 +7,7 @@
  * For speed, the counters are arrays with one index ("place") per command. A slave's fast-path reads
  * (`slave/serving/fast-path/plain-reads.ts`) bypass the dispatcher, and so update the counters directly.
  */
+import { usersCodeOf } from '../../../common/text/error-codes.ts';
 import { checkCommand } from '../../commands/check.ts';
 import { commandOf, commands, type CommandSpec, subcommandOf } from '../../commands/registry.ts';
 import { isWord } from '../../commands/parse/word.ts';
@@ -84,6 +85,8 @@ export class CommandFigures {
   readonly #errors = new Map<string, number>();
   /** The counts of errors that scripts have caught, by code. No client got them, so only INFO includes them. */
   readonly #caught = new Map<string, number>();
+  /** The counts of errors that a user has worded. Only INFO shows them under their own codes, as in Redis. */
+  readonly #ofUsers = new Map<string, number>();
   readonly #unknown = new Map<string, number>();
   /** Called for each error reply, so that the slave or gateway can react to it. */
   onError: ((client: Caller, args: readonly Buffer[], text: string) => void) | undefined;
@@ -93,9 +96,11 @@ export class CommandFigures {
   /** How many commands scripts have called since the start. */
   callsOfScripts = 0;
 
-  /** The counts of error replies, by code. */
+  /** The counts of error replies, by code. Those that a user has worded are counted as `usersCodeOf` says. */
   get errors(): ReadonlyMap<string, number> {
-    return this.#errors;
+    const all = new Map(this.#errors);
+    for (const [code, count] of this.#ofUsers) countCode(all, usersCodeOf(code), count);
+    return all;
   }
 
   /** The counts of unknown commands, by name. */
@@ -149,14 +154,16 @@ export class CommandFigures {
   }
 
   /**
-   * Counts an answered command. `raw` is the reply's RESP form, if already encoded. If the reply is an error, returns
-   * the start of its text.
+   * Counts an answered command. `raw` is the reply's RESP form, if already encoded. If the reply is a server's error,
+   * returns the start of its text.
    */
   note(said: readonly Buffer[], tookMs: number, reply: Reply, raw: Buffer | undefined): string | undefined {
     const args = commandIn(said);
     this.onReply?.(args, reply, raw);
     const place = placeOf(args);
-    const error = errorIn(reply, raw);
+    const isOfUser = reply instanceof Failure && reply.origin === 'user';
+    if (isOfUser) this.#countOfUser(place, reply);
+    const error = isOfUser ? undefined : errorIn(reply, raw);
     if (error !== undefined && !this.#hasRun(place, args, error)) return error;
     if (place === UNKNOWN) return error;
     this.addCall(place);
@@ -180,7 +187,14 @@ export class CommandFigures {
     this.#histograms.fill(undefined);
     this.#errors.clear();
     this.#caught.clear();
+    this.#ofUsers.clear();
     this.#unknown.clear();
+  }
+
+  /** Counts an error that a user has worded. Whatever its code, the command was run. */
+  #countOfUser(place: number, { text }: Failure): void {
+    countCode(this.#ofUsers, codeOf(text));
+    if (place !== UNKNOWN) add(this.#failed, place, 1);
   }
 
   /** Counts an error. Returns whether the command was run. */
@@ -206,7 +220,7 @@ export class CommandFigures {
   /** The sections for INFO. */
   info(): readonly InfoSection[] {
     const all = new Map(this.#errors);
-    for (const [code, count] of this.#caught) countCode(all, code, count);
+    for (const [code, count] of [...this.#caught, ...this.#ofUsers]) countCode(all, code, count);
     const errors = [...all].sort();
     return [
       ['Stats', [['total_error_replies', errors.reduce((sum, [, count]) => sum + count, 0)]]],

@@ -6,7 +6,7 @@
 import { flush } from '../../../redis/types/generic/flush-command.ts';
 import type { ScatterGather, Question } from '../../../redis/commands/scatter-gather.ts';
 import { commandOf, runOf } from '../../../redis/commands/registry.ts';
-import { fault } from '../../../common/fault.ts';
+import { beginsWith, fault } from '../../../common/fault.ts';
 import { key, keyIn } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
@@ -183,7 +183,7 @@ function deletionOf({ partition, database, keys }: Question & { readonly kind: '
   };
 }
 
-const isMoved = (reply: Reply): boolean => reply instanceof Failure && reply.text.startsWith('MOVED ');
+const isMoved = (reply: Reply): boolean => reply instanceof Failure && beginsWith(reply, 'MOVED ');
 
 const DEL = Buffer.from('DEL');
 const spec = commandOf(DEL);

@@ -114,6 +114,8 @@ function runAll(writeSet: WriteSet, commands: readonly Unchecked[], holdsAll: bo
     // The sender splits a slow batch and retries. A single command cannot be split, so it has no time limit.
     if (index > 0 && isLate()) throw TOO_SLOW;
     const reply = run(writeSet, command, holdsAll);
+    // A shortage is not the command's fault, so the sender tries the batch again.
+    if (reply instanceof Failure && reply.kind === 'shortage') throw new Refusal(reply);
     if (reply instanceof Failure) throw new Refusal(failedInBatch(index, reply.text));
   }
 }
@@ -123,12 +125,10 @@ const isOnKeys = (spec: CommandSpec): boolean =>
 
 /**
  * A script that failed at the source kept its earlier writes. So its error is ignored here too, unless it hit a limit
- * of Piazza.
+ * of Piazza, or used what Piazza lacks.
  */
 const ofScript = (reply: Reply): Reply =>
-  reply instanceof Failure && /LIMIT|CROSSSLOT|NOSPACE|compiling|[Uu]nknown .*command/.test(reply.text)
-    ? reply
-    : OK;
+  reply instanceof Failure && reply.kind !== 'ordinary' ? reply : OK;
 
 function run(writeSet: WriteSet, { args, database }: Unchecked, holdsAll: boolean): Reply {
   const checked = checkCommand(args);

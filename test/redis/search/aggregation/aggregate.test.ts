@@ -115,7 +115,7 @@ describe('FT.AGGREGATE', () => {
       i * GROUPBY 0 LOAD * → LOAD cannot be applied after projectors or reducers
       i * GROUPBY 0 REDUCE HLL 1 kind → ERR REDUCE HLL is not supported
       i * APPLY @kind+1 → Could not convert value to a number
-      i * ${'FILTER 1 '.repeat(9000)} → LIMIT the steps of FT.AGGREGATE have at most 16384 arguments
+      i * ${'FILTER 1 '.repeat(9000)} → LIMIT the steps of FT.AGGREGATE have at most 16384 arguments; nothing was done
     `);
   });
 

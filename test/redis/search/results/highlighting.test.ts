@@ -43,7 +43,7 @@ describe('HIGHLIGHT and SUMMARIZE', () => {
       SETUP,
       `
       HSET d t ${'z,'.repeat(1_000)} → 1
-      FT.SEARCH i z HIGHLIGHT TAGS ${'('.repeat(70_000)} ) → LIMIT a highlighted text has at most 64 MiB`,
+      FT.SEARCH i z HIGHLIGHT TAGS ${'('.repeat(70_000)} ) → LIMIT a highlighted text has at most 64 MiB; nothing was done`,
     );
   });
 

@@ -73,6 +73,24 @@ describe('a batch of a move', () => {
     expect(dispatcher.say('GET n')).to.eql(['$1 1']);
   });
 
+  it('fails if a script has met what Piazza lacks or limits, but not if it only says so', () => {
+    for (const said of ['LIMIT', 'CROSSSLOT', 'compiling'])
+      expect(moving().batch('m a 0 0 1', `EVAL error('${said}') 0`), said).to.equal(':1');
+    for (const failing of [
+      "redis.call('set',('k'):rep(70000),1)",
+      "error('why:'..redis.pcall('set',('k'):rep(70000),1).err)",
+      "redis.call('bf.add','k',1)",
+      "redis.call('object','nosuch','k')",
+      "error(('x'):rep(2^30))",
+      '(',
+    ]) {
+      const dispatcher = moving();
+      const reply = dispatcher.batch('m a 0 0 1', `EVAL redis.call('incr','n');${failing} 0`);
+      expect(reply, failing).to.include('command 0 of the batch failed');
+      expect(dispatcher.say('GET n')).to.eql(['$-1']);
+    }
+  });
+
   it('is undone when its time is over, unless it has only one command', () => {
     const dispatcher = moving();
     dispatcher.bench.state.config.scripts.timer = () => () => true;

@@ -2,7 +2,7 @@
  * The interface of one REDUCE clause of a GROUPBY. A reducer keeps the state of all groups, indexed by group number, so
  * that no object is allocated per group.
  */
-import { searchError } from '../../errors.ts';
+import { searchLimit } from '../../errors.ts';
 import type { Value } from '../../expressions/value.ts';
 import type { Work } from '../../work.ts';
 
@@ -25,7 +25,7 @@ const LIST_LENGTH_MAX = 2 ** 25;
 
 export function checkListLength(length: number): void {
   if (length >= LIST_LENGTH_MAX)
-    throw searchError(
-      `LIMIT GROUPBY supports at most ${LIST_LENGTH_MAX} groups, and at most that many values per group`,
+    throw searchLimit(
+      `GROUPBY supports at most ${LIST_LENGTH_MAX} groups, and at most that many values per group`,
     );
 }

@@ -7,6 +7,7 @@
  *     3   text
  *     4   CBOR
  */
+import { beginsWith } from '../../../../common/fault.ts';
 import { Failure } from '../../../../common/reply.ts';
 import type { Arrivals, Reading } from '../../../rdb/arrivals.ts';
 import type { Read } from '../../../rdb/values/encoding.ts';
@@ -41,7 +42,7 @@ export function addDocument(written: Buffer, items: Items): Failure | undefined 
 
 function addText(text: Buffer, items: Items): void {
   const refusal = addDocument(text, items);
-  if (refusal !== undefined) items.giveUp(refusal.text.startsWith('recursion limit') ? TOO_DEEP : INVALID);
+  if (refusal !== undefined) items.giveUp(beginsWith(refusal, 'recursion limit') ? TOO_DEEP : INVALID);
 }
 
 function addPrinted(text: Buffer | Flaw, items: Items): void {
