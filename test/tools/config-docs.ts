@@ -7,6 +7,7 @@ import { programs } from '../../src/common/config/schema.ts';
 import { groups, optionOf, type Setting } from '../../src/common/config/setting.ts';
 import { described, NO_DEFAULT, presetText } from '../../src/common/config/setting-text.ts';
 import { PORT_MAX } from '../../src/common/address.ts';
+import { type Lifetime, namesWith } from '../../src/redis/session/config/all-settings.ts';
 
 const HEAD = `# Settings
 
@@ -21,8 +22,8 @@ A setting can come from four places. The first of them that has it wins:
 
 An option's second name ("also …") works in all these places.
 
-To change a setting, restart the server with the new value. Only \`--partitions\` and \`--replication\` cannot change
-after the cluster was created.
+To change an option, restart the server with the new value. Only \`--partitions\` and \`--replication\` cannot change
+after the cluster was created. Redis' settings can also [change at run time](#changes-at-run-time).
 
 - **Mistakes:** a program with an invalid value, or an unknown option or key, does not start. It lists all mistakes on
   standard error and exits with status 2. An unknown \`PIAZZA_…\` variable is only a warning.
@@ -45,6 +46,23 @@ file, too. \`--help\` lists the directives that it follows. The log lists those 
 - With \`daemonize yes\`, the command returns when the server is ready.
 - \`cluster-enabled yes\` means \`--partitions 256\`; nodes are joined by \`--servers\`.
 - \`port 0\` without \`unixsocket\` or \`tls-port\` lets the system choose.
+`;
+
+const listed = (lifetime: Lifetime): string =>
+  namesWith(lifetime)
+    .map((name) => `\`${name}\``)
+    .join(', ');
+
+const AT_RUN_TIME = `### Changes at run time
+
+A change at any server holds for the whole cluster. \`CONFIG REWRITE\` [keeps it](commands.md#settings-of-redis) for good.
+
+| changed by | unless it is saved, lasts |
+| --- | --- |
+| \`ACL SETUSER\`, \`ACL DELUSER\`; \`CONFIG SET\` of ${listed('until-restarts')} | until [every machine has restarted](security.md#users) |
+| \`CONFIG SET\` of ${listed('until-edited')} | until a server starts with that option edited |
+| any other \`CONFIG SET\` | until all servers are down together |
+| \`FT.CONFIG SET\` | for ever: it is stored with the data |
 `;
 
 const ARCHIVE = `## piazza-archive
@@ -96,6 +114,7 @@ export const configPage = (): string =>
       `It also has these options of the sections below: ${written(server.filter(isOfParts).map(optionOf).join(', '))}.`,
     ),
     REDIS_CONF,
+    AT_RUN_TIME,
     section('Both servers', coordination.filter(isShared)),
     section('coordination-server', coordination.filter(isOwn)),
     section('slave-server', slave.filter(isOwn)),

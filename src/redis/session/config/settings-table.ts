@@ -1,7 +1,7 @@
 /**
  * The table of Redis settings that CONFIG GET and SET know, with their values in Piazza.
  *
- * The only other known settings are those in `tuning.ts`, and those that a server passes to `settings.ts`.
+ * `all-settings.ts` joins them with those in `tuning.ts`. A server may pass more to `settings.ts`.
  */
 import { INT_MAX, integer, oneOf, type Reader, savePoints, size, yesOrNo } from './setting-values.ts';
 import { CLIENTS_MAX, STRING_BYTES_MAX } from '../../commands/limits.ts';

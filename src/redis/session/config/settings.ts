@@ -13,45 +13,25 @@ import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { type Maxmemory, type MaxmemoryChange, NO_MAXMEMORY, POLICIES } from '../../../common/maxmemory.ts';
+import { namesWith, type Setting, SETTINGS } from './all-settings.ts';
 import { KnownPasswords, REQUIREPASS } from './known-passwords.ts';
 import { type Named, Rewrites } from './rewrites.ts';
 import type { ParsedValue, Reader } from './setting-values.ts';
-import {
-  atStartOnly,
-  elsewhere,
-  fixed,
-  followed,
-  hidden,
-  idle,
-  immutable,
-  otherNames,
-  ZONE,
-} from './settings-table.ts';
+import { atStartOnly, elsewhere, hidden, otherNames, ZONE } from './settings-table.ts';
 import { EVENTS, OUTPUT_LIMITS, tuned, type Tuning, tuningOf } from './tuning.ts';
 import { mergedOutputLimits } from './tuning-values.ts';
 
-/** A setting that CONFIG SET accepts. If `refusal` is absent, any valid value is allowed. */
-interface Settable {
-  readonly read: Reader;
-  readonly refusal?: string;
-  readonly less?: readonly string[];
-}
+const presets = [...SETTINGS].map(([name, { preset }]): Named => [name, preset]);
 
-const settable: ReadonlyMap<string, Settable> = new Map<string, Settable>([
-  ...[...idle, ...followed, ...tuned].map(([name, , read]) => [name, { read }] as const),
-  ...fixed.map(([name, , read, refusal, ...less]) => [name, { read, refusal, less }] as const),
-]);
-
-const presets: readonly Named[] = [...fixed, ...immutable, ...idle, ...followed, ...tuned].map(
-  ([name, value]) => [name, value],
-);
+/** A setting that only this server knows, such as `port`, cannot be set. */
+const settingOf = (name: string): Setting => SETTINGS.get(name) ?? { preset: '', lifetime: 'fixed' };
 
 const tunedReaders: ReadonlyMap<string, Reader> = new Map(tuned.map(([name, , read]) => [name, read]));
 
 /** The parser of a setting in `tuning.ts`; undefined for any other name. */
 export const tunedReaderOf = (name: string): Reader | undefined => tunedReaders.get(firstNameOf(name));
 
-export const OF_CLUSTER: readonly string[] = ['maxmemory', 'maxmemory-policy'];
+export const OF_CLUSTER = namesWith('until-edited');
 
 /** Settings that clients may never change, since that would let them have a file written anywhere. */
 const PROTECTED: readonly string[] = ['dir', 'dbfilename'];
@@ -161,7 +141,7 @@ export class Settings {
       noteProgress();
       return wanted.has(name) || (!hidden.includes(name) && globs.some((glob) => matchesExactly(glob, name)));
     };
-    return [...new Set([...this.#facts.keys(), ...otherNames.keys(), REQUIREPASS])]
+    return [...new Set([...this.#facts.keys(), ...otherNames.keys()])]
       .filter(isWanted)
       .sort()
       .map((name) => [name, this.shownOf(firstNameOf(name))]);
@@ -217,7 +197,7 @@ export class Settings {
 
   #keep(taken: ReadonlyMap<string, string>): void {
     for (const [name, value] of taken) {
-      if (OF_CLUSTER.includes(name) || !settable.has(name)) continue;
+      if (settingOf(name).lifetime !== 'while-running') continue;
       this.#put(this.#kept, name, value);
       this.onSet(name, this.shownOf(name));
     }
@@ -305,9 +285,8 @@ export class Settings {
 
   /** The value in its normal form, or the reason for rejecting it. */
   #read(name: string, bytes: Buffer, isFree: boolean): ParsedValue {
-    const row = settable.get(name);
-    if (row === undefined) return unchanged(this.shownOf(name), bytes);
-    const { read, refusal, less = [] } = row;
+    const { read, refusal, less = [] } = settingOf(name);
+    if (read === undefined) return unchanged(this.shownOf(name), bytes);
     const found = read(bytes);
     if ('why' in found || refusal === undefined || isFree) return found;
     const live = this.#live?.[name];
@@ -333,6 +312,6 @@ export const firstNameOf = (name: string): string => otherNames.get(name) ?? nam
 export const normalFormsOf = (all: readonly Named[]): readonly Named[] =>
   all.flatMap(([typed, text]) => {
     const name = firstNameOf(typed);
-    const found = settable.get(name)?.read(Buffer.from(text, 'latin1'));
+    const found = settingOf(name).read?.(Buffer.from(text, 'latin1'));
     return found === undefined || 'why' in found || OF_CLUSTER.includes(name) ? [] : [[name, found.value]];
   });
