@@ -11,7 +11,7 @@
 import { isFounded, type View } from './view.ts';
 
 /** The highest feature version that this build supports. */
-export const FEATURE_VERSION = 12;
+export const FEATURE_VERSION = 13;
 
 /** The feature version that introduces each feature. At version 0, the metadata log (journal) is not replicated. */
 const FEATURE_VERSIONS = {
@@ -117,6 +117,9 @@ const FEATURE_VERSIONS = {
 
   /** A gateway sends a transaction again if the owner replies that its search index is being built. */
   'build-waits': 12,
+
+  /** The metadata log has the cluster's configuration of users only in the form that records edits. */
+  'saved-users': 13,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

@@ -15,6 +15,7 @@ import { QUIET_POLICY, endGrace, newGrace, noteStop, type Policy } from './membe
 import { init as initTally, step as stepTally } from './health/heartbeat-tally.ts';
 import { holdersOf } from './reconfiguration/holders.ts';
 import { type Journal, slaveGone } from './journal.ts';
+import { configuredIn } from './settings/earlier-declarers.ts';
 import { noNewcomers } from './membership/newcomers.ts';
 import { emptyRing } from './placement/ring.ts';
 import { noSums } from './reporting/sums.ts';
@@ -136,7 +137,7 @@ function startPhrase({ server, lastNumber }: Journal): Phrase {
 }
 
 function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal): State['users'] {
-  const { version, lines, libraries, dump, maxmemory, maxmemoryOptions, move, declarers } = users;
+  const { version, lines, libraries, dump, maxmemory, maxmemoryOptions, move } = users;
   return {
     all: usersFrom(lines),
     libraries: librariesFrom(libraries),
@@ -144,7 +145,7 @@ function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal)
     maxmemory,
     maxmemoryOptions,
     move,
-    declarers,
+    configured: configuredIn(users),
     version,
     durable: users,
     orders: new Map(),

@@ -26,7 +26,7 @@ import type { Maxmemory } from '../common/maxmemory.ts';
 import type { Move } from '../common/move.ts';
 import type { Removals } from './reconfiguration/removals.ts';
 import type { Intention } from './reconfiguration/situation.ts';
-import type { Declarers } from './settings/declarers.ts';
+import type { Configured, Declarers } from './settings/machine-files.ts';
 import type { EpochHistory, LostEpochs } from '../common/journal/forced-quorum.ts';
 import type { ToSlave } from '../common/message/control.ts';
 
@@ -81,12 +81,14 @@ export interface UsersRecord {
   readonly maxmemoryOptions?: AskedMaxmemory | undefined;
   /** The current or last move: a live migration of data from or to Redis. */
   readonly move?: Move | undefined;
-  /** The users that each server's config files declare. Absent if no server has declared a user or a password. */
+  /** The cluster's configuration of users, and each server's last file. Read it with `configuredIn`. */
+  readonly configured?: Configured | undefined;
+  /** `configured` in the form of versions up to 0.4. Absent once the upgrade is finished. */
   readonly declarers?: Declarers | undefined;
 }
 
-/** The message that distributes the record. It omits `declarers`, which only the leader needs. */
-export const usersMessageOf = ({ declarers: _, ...record }: UsersRecord): ToSlave => ({
+/** The message that distributes the record. It omits the servers' files, which only the leader needs. */
+export const usersMessageOf = ({ declarers: _, configured: __, ...record }: UsersRecord): ToSlave => ({
   kind: 'users',
   ...record,
 });

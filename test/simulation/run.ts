@@ -9,6 +9,7 @@
  * `--reverts` puts machines back to snapshots, while DNS is slow (`reverts.ts`).
  * `--waits` has clients that block and watch at every machine of one Redis (`waits.ts`).
  * `--search` has clients that write documents and search there (`searches.ts`).
+ * `--users` tries the rules for users and passwords alone (`users/trial.ts`).
  * `--sequel power-failure` says what follows damage there, and `--turns 2` how many sicknesses a run has.
  * `--troubled 20000` makes the trouble last for so many milliseconds, for more seeds in the same time.
  * `--story` tells each run; `--shrink` looks for a shorter plan that fails too, and tells that one; `--twice`
@@ -32,6 +33,7 @@ import { runStoreTrials } from './storage/run.ts';
 import { WaitTrial } from './waits.ts';
 import { runMachineTrials } from './three-machines.ts';
 import { SearchTrial } from './searches.ts';
+import { runUsersTrials } from './users/trial.ts';
 
 const { values } = parseArgs({
   options: {
@@ -43,6 +45,7 @@ const { values } = parseArgs({
     reverts: { type: 'boolean', default: false },
     waits: { type: 'boolean', default: false },
     search: { type: 'boolean', default: false },
+    users: { type: 'boolean', default: false },
     twice: { type: 'boolean', default: false },
     servers: { type: 'string' },
     slaves: { type: 'string' },
@@ -210,4 +213,5 @@ if (values.store) process.exitCode = runStoreTrials(seeds(), values.story) ? 0 :
 else if (values.reverts) process.exitCode = runRevertTrials(seeds(), replications) ? 0 : 1;
 else if (values.waits) process.exitCode = runMachineTrials(WaitTrial, seeds(), replications) ? 0 : 1;
 else if (values.search) process.exitCode = runMachineTrials(SearchTrial, seeds(), replications) ? 0 : 1;
+else if (values.users) process.exitCode = runUsersTrials(seeds()) ? 0 : 1;
 else main();

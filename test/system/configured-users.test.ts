@@ -1,10 +1,17 @@
 /** What the configuration says about users holds after starts, restarts and failovers of real machines. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
 
+import {
+  buildOf,
+  describeWithRelease,
+  PRESENT_BUILD,
+  RELEASE_0_4,
+  useBuild,
+} from '../support/processes/earlier-builds.ts';
 import {
   type PiazzaServer,
   piazzaServers,
@@ -25,6 +32,18 @@ async function ask({ host, port }: PiazzaServer, ...commands: readonly string[])
     .join(' ');
 }
 
+/** For each machine, those of the passwords that log `default` in. */
+const validAt = (
+  servers: readonly PiazzaServer[],
+  ...passwords: readonly string[]
+): Promise<readonly string[]> =>
+  Promise.all(
+    servers.map(async (server) => {
+      const replies = (await ask(server, ...passwords.map((one) => `AUTH ${one}`))).split(' ');
+      return passwords.filter((_, at) => replies[at] === 'OK').join('');
+    }),
+  );
+
 describe('the users of the configuration', function () {
   this.timeout(60_000);
   let dir: string;
@@ -39,6 +58,20 @@ describe('the users of the configuration', function () {
   function fileWith(name: string, text: string): string {
     writeFileSync(join(dir, name), text, PRIVATE);
     return join(dir, name);
+  }
+
+  /** Three machines with this `redis.conf`. They are not started. */
+  function machinesWith(text: string): readonly PiazzaServer[] {
+    const secret = fileWith('secret', 'a secret of more than thirty-two characters');
+    const machines = piazzaServers(3, ['--secret-file', secret]);
+    for (const machine of machines) machine.file = fileWith(machine.host, text);
+    return machines;
+  }
+
+  async function restartAll(): Promise<void> {
+    await Promise.all(servers.map((server) => server.kill()));
+    await Promise.all(servers.map((server) => server.start()));
+    await untilHealthy(servers);
   }
 
   it('hold again after a restart of one machine, without the users of deleted lines', async () => {
@@ -126,6 +159,76 @@ describe('the users of the configuration', function () {
     await untilHealthy(servers);
     expect(await askAll('AUTH new', 'AUTH newer')).to.deep.equal(Array(3).fill('WRONGPASS OK'));
     expect(await statusWith('newer')).to.contain('"isOverridden":true');
+  });
+
+  it('stay as they are when a machine joins late with a revoked password', async () => {
+    servers = machinesWith('requirepass A\n');
+    const [first, second, third] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
+    await Promise.all([first, second].map((server) => server.start()));
+    await until(
+      'there is a leader',
+      async () => (await ask(first, 'AUTH A', 'CONFIG SET requirepass B')) === 'OK OK',
+    );
+    expect(await ask(first, 'AUTH B', 'CONFIG REWRITE', 'CONFIG SET requirepass C')).to.equal('OK OK OK');
+
+    await third.start();
+    await untilHealthy(servers);
+    await until(
+      'it has followed the rewrite',
+      () => !/requirepass A/.test(readFileSync(third.file ?? '', 'utf8')),
+    );
+    expect(await validAt(servers, 'A', 'B', 'C')).to.deep.equal(['C', 'C', 'C']);
+
+    await restartAll();
+    await until('the saved password is back', async () => (await validAt(servers, 'B')).join() === 'B,B,B');
+    expect(await validAt(servers, 'A', 'B', 'C')).to.deep.equal(['B', 'B', 'B']);
+    expect(await ask(third, 'AUTH B', 'CONFIG REWRITE')).to.equal('OK OK');
+    await until(
+      'the files agree',
+      async () => !(await ask(first, 'AUTH B', 'PIAZZA STATUS')).includes('"users"'),
+    );
+    expect(await validAt(servers, 'A', 'B', 'C')).to.deep.equal(['B', 'B', 'B']);
+  });
+
+  describeWithRelease(RELEASE_0_4, 'that were changed at run time in 0.4', () => {
+    afterEach(() => useBuild(PRESENT_BUILD));
+
+    it('outlive a rolling upgrade, and keep their lifetimes', async function () {
+      this.timeout(240_000);
+      useBuild(await buildOf(RELEASE_0_4));
+      servers = machinesWith('requirepass A\n');
+      const [first, second, third] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
+      await Promise.all(servers.map((server) => server.start()));
+      await untilHealthy(servers);
+      const saved = ['CONFIG SET requirepass B', 'CONFIG REWRITE', 'ACL SETUSER app on >old ~app:* +get'];
+      expect(await ask(first, 'AUTH A', ...saved, 'CONFIG SET requirepass C')).to.equal('OK OK OK OK OK');
+      const upgrade = async (server: PiazzaServer): Promise<void> => {
+        await server.stop();
+        useBuild(PRESENT_BUILD);
+        await server.start();
+        await until('it is safe', async () => (await server.get('/safez')).status === 200);
+      };
+      await upgrade(first);
+      expect(await ask(first, 'AUTH C', 'ACL SETUSER app resetpass >new')).to.equal('OK OK');
+      await upgrade(second);
+      expect(await validAt(servers, 'A', 'B', 'C')).to.deep.equal(['C', 'C', 'C']);
+      // The last restart would end the password C, had it not been saved.
+      expect(await ask(second, 'AUTH C', 'CONFIG REWRITE', 'CONFIG SET requirepass D')).to.equal('OK OK OK');
+      await upgrade(third);
+      await until(
+        'the upgrade is finished',
+        async () => (await ask(third, 'AUTH D', 'PIAZZA UPGRADE FINISH')) === 'OK OK',
+      );
+      expect(await validAt(servers, 'A', 'B', 'C', 'D')).to.deep.equal(['D', 'D', 'D']);
+
+      await restartAll();
+      await until('the saved password is back', async () => (await validAt(servers, 'C')).join() === 'C,C,C');
+      expect(await validAt(servers, 'A', 'B', 'C', 'D')).to.deep.equal(['C', 'C', 'C']);
+      for (const server of servers)
+        expect(await ask(server, 'AUTH app old', 'AUTH app new', 'GET other')).to.match(
+          /^WRONGPASS OK NOPERM/,
+        );
+    });
   });
 
   it('are those of all files after ACL LOAD at one machine', async () => {

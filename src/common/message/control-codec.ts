@@ -60,7 +60,7 @@ import type {
   ToSlave,
   MembersRequest,
 } from './control.ts';
-import type { DeclaredUsers, FromServer, InfoPart, ServerPlace, ToServer } from './servers.ts';
+import type { DeclaredUsers, FromServer, InfoPart, ServerPlace, ToServer, WrittenUsers } from './servers.ts';
 import { FROM_SERVER, TO_SERVER, TYPES } from './control-types.ts';
 import { type LinkDelay, SICKNESSES } from './health.ts';
 
@@ -201,6 +201,10 @@ const digests = list(record<TableDigest>({ epoch, seq, count, digest: count }), 
 const damage = { partitions: perPartition(partition), why: phrase };
 
 const lines = list(text(USERS_BYTES_MAX), USERS_BYTES_MAX);
+const declaredUsers = union<DeclaredUsers>({
+  replace: { lines, fullLines: optional(lines) },
+  set: { name, words: lines },
+});
 /** Command arguments from clients, as latin1 strings (one character per byte). */
 const words = list(text(WORD_MAX), USERS_BYTES_MAX);
 const serverPorts = {
@@ -233,8 +237,11 @@ const fromServer = union<FromServer>({
   },
   declares: {
     isAdopted: optional(flag),
-    users: optional(
-      union<DeclaredUsers>({ replace: { lines, fullLines: optional(lines) }, set: { name, words: lines } }),
+    users: optional(declaredUsers),
+    serial: optional(count),
+    unsure: optional(lines),
+    written: optional(
+      record<WrittenUsers>({ id: count, users: optional(declaredUsers), savedAt: optional(count) }),
     ),
   },
   published: { words },

@@ -79,6 +79,19 @@ export interface DeclaredLines {
 export type DeclaredUsers =
   DeclaredLines | { readonly kind: 'set'; readonly name: string; readonly words: readonly string[] };
 
+/** The last write of users into a server's file by Piazza itself, as by CONFIG REWRITE or ACL SAVE. */
+export interface WrittenUsers {
+  /** A number that rises with each such write at this server. */
+  readonly id: number;
+  /** What was written. Omitted if the file still has it. */
+  readonly users?: DeclaredUsers | undefined;
+  /**
+   * The version of the settings record whose users were written. Omitted if the server only followed a command at
+   * another server.
+   */
+  readonly savedAt?: number | undefined;
+}
+
 export type FromServer =
   | ServerHello
   /**
@@ -88,7 +101,12 @@ export type FromServer =
   | {
       readonly kind: 'declares';
       readonly users?: DeclaredUsers | undefined;
-      /** Set if the sender's file was found to match the cluster's active users. */
+      /** Rises with each declaration since the sender's start. Versions up to 0.4 omit `serial` and `written`. */
+      readonly serial?: number | undefined;
+      readonly written?: WrittenUsers | undefined;
+      /** Passwords, as `NAME HASH`, that Piazza was writing when it crashed. They are no edit if the file has them. */
+      readonly unsure?: readonly string[] | undefined;
+      /** Set if Piazza itself wrote `users`. */
       readonly isAdopted?: boolean | undefined;
     }
   /**

@@ -24,7 +24,7 @@ import { messageOf } from '../../common/util/thrown.ts';
 import type { View } from '../../common/view.ts';
 import type { Maxmemory, RewriteStep } from '../../common/maxmemory.ts';
 import type { FromSlave } from '../../common/message/control.ts';
-import type { DeclaredUsers } from '../../common/message/servers.ts';
+import type { UsersStep } from '../../common/users-notes.ts';
 import { type ClusterFacts, type Gateway, isServedAlike } from '../../gateway/io/port.ts';
 import { serveGateway } from '../../gateway/io/gateway-server.ts';
 import type { ClientTls } from '../../redis/protocol/io/client-tls.ts';
@@ -93,6 +93,7 @@ export class Front {
   readonly #options: FrontOptions;
   readonly #files: UsersFiles;
   readonly #configuration: Settings;
+  #usersVersion: number | undefined;
   #shown: Shown;
   #gateway: Gateway | undefined;
   /** Whether the gateway is being replaced by one with other settings. */
@@ -131,6 +132,7 @@ export class Front {
       log,
       order: (change, by) => this.#order({ kind: 'users', change }, by),
       users: () => accounts.users,
+      version: () => this.#usersVersion,
       declarer: options.leader.declarer,
     });
   }
@@ -202,12 +204,9 @@ export class Front {
     return this.#files.change(request, by);
   }
 
-  /**
-   * Records that CONFIG REWRITE has written the current users to this server's config file. No user changes as a
-   * result.
-   */
-  adoptUsers(users: DeclaredUsers): void {
-    this.#options.leader.declarer.declare({ users, isAdopted: true });
+  /** Follows CONFIG REWRITE as it writes the users in force into this server's config file. */
+  noteUsers(step: UsersStep): Promise<void> {
+    return this.#options.leader.declarer.note(step);
   }
 
   noteRewrite(step: RewriteStep): Promise<void> {
@@ -220,6 +219,7 @@ export class Front {
   }
 
   usersChanged({ version, lines }: UsersRecord): void {
+    this.#usersVersion = version;
     this.messages.pubsub.users.told(version, lines);
     this.gateway.usersChanged();
     this.#files.adoptIfInForce();

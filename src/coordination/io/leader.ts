@@ -274,7 +274,7 @@ export class Leader {
 
   /** The object through which this server announces the ACL users in its config files to the other servers. */
   get declarer(): Declarer {
-    return this.#peers;
+    return this.#journals.declarerAmong(this.#peers);
   }
 
   noteRewrite(step: RewriteStep): Promise<void> {

@@ -27,7 +27,7 @@ import type { OwnDirectory } from '../../common/journal/io/own-directory.ts';
 import type { Voter } from '../../common/journal/voter.ts';
 import { areMajority } from '../../common/journal/votes.ts';
 import { serverHelloClaim } from '../../common/message/claims.ts';
-import type { ServerHello, DeclaredUsers, FromServer, ServerPorts } from '../../common/message/servers.ts';
+import type { ServerHello, FromServer, ServerPorts } from '../../common/message/servers.ts';
 import type { Usage } from '../../common/message/usage.ts';
 import { PROTOCOL } from '../../common/wire/protocol.ts';
 import { MEMBERS_MAX } from '../../common/wire/sound.ts';
@@ -39,8 +39,8 @@ import { Standbys, type StandbysOptions, type OtherGateway } from './standbys.ts
 import type { ControlLinks } from './control-links.ts';
 import { type ListedServer, OtherServers } from './other-servers.ts';
 import { LOST, Standby, type StandbyEvents } from './standby.ts';
-import type { HeardDeclarations, Told } from '../settings/io/declarations.ts';
-import type { Declarations } from '../settings/declarers.ts';
+import type { HeardDeclarations } from '../settings/io/declarations.ts';
+import type { Declarations } from '../settings/machine-files.ts';
 import { rereadForwardedRequestOf } from './forwarded-requests.ts';
 import type { Reply } from '../../common/reply.ts';
 import { noteSlackElsewhere, ownSlackMs } from '../../common/clocks/io/thread-lateness.ts';
@@ -295,13 +295,9 @@ export class Peers {
     this.#noteDeclarations();
   }
 
-  get declared(): DeclaredUsers | undefined {
-    return this.#options.declarations.own.users;
-  }
-
-  declare(told: Told): void {
-    this.#options.declarations.declare(told);
-    this.#others.tellAll({ kind: 'declares', ...told });
+  /** Sends this server's new declaration of users to the leader and to all other servers. */
+  declare(): void {
+    this.#others.tellAll({ kind: 'declares', ...this.#options.declarations.own });
     this.#noteDeclarations();
   }
 

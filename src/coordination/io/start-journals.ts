@@ -2,7 +2,7 @@
  * Prepares the metadata log (journal) with which this server begins to lead.
  *
  * The server's options change the cluster's settings only if they were edited since its previous run, so a change of
- * leader alone changes nothing (J14). The ACL users are merged from the config files of all servers (S4). An edited
+ * leader alone changes nothing (J14). Edits of ACL users count at whichever server they are made (S4). An edited
  * `maxmemory` option is applied by the first leader that this server sees, which may be another server (M8).
  */
 import { resolve } from 'node:path';
@@ -26,8 +26,10 @@ import { isOpen, linesOf, type Users, usersFrom } from '../../redis/users/users.
 import { type Declared, settled } from '../settings/declared-users.ts';
 import { newsOfUsers } from '../settings/users-news.ts';
 import { HeardDeclarations } from '../settings/io/declarations.ts';
-import { declaredUsersOf } from '../settings/io/users-files.ts';
-import { withAbsentGone } from '../settings/declarers.ts';
+import { declaredUsersOf, type Declarer } from '../settings/io/users-files.ts';
+import { configuredIn, storedFormOf } from '../settings/earlier-declarers.ts';
+import { withoutAbsent } from '../settings/machine-files.ts';
+import { OwnFile } from '../settings/own-file.ts';
 import { editLeft, editOf } from '../settings/maxmemory.ts';
 import { ringText } from '../../common/text/phrase.ts';
 
@@ -40,19 +42,21 @@ interface Options {
   readonly log: Log;
 }
 
-const NOBODY =
-  "no user can log in: a user must be enabled in every server's configuration. Restore the previous configuration, and restart";
+const NOBODY = 'no user can log in: enable a user in the configuration, and restart';
 
 const declaredIn = ({ users }: Journal): Declared => ({
   all: usersFrom(users?.lines ?? []),
-  declarers: users?.declarers,
+  configured: configuredIn(users),
 });
+
+const nextVersionOf = ({ users }: Journal): number => (users?.version ?? 0) + 1;
 
 export class StartJournals {
   /** This server's name in logs and error messages. */
   readonly name: string;
   readonly declarations: HeardDeclarations;
   readonly #options: Options;
+  readonly #file: OwnFile;
   #mark: string;
   /** The mark (hash) of the options that have already been applied to the cluster. */
   #counted: string | undefined;
@@ -79,7 +83,8 @@ export class StartJournals {
       directory: { own },
     } = options;
     const server = { store: own.store, name, start: `${own.start}` };
-    this.declarations = new HeardDeclarations(server, declaredUsersOf(config), config.coordination.length);
+    this.#file = new OwnFile(declaredUsersOf(config), own.usersNotes ?? {}, own.start);
+    this.declarations = new HeardDeclarations(server, this.#file.told, config.coordination.length);
     const maxmemory = maxmemoryOf(config);
     this.#mark = this.#markWith(maxmemory);
     // A server with a new directory may be joining a running cluster, so its options do not count as a change.
@@ -118,33 +123,42 @@ export class StartJournals {
   firstUsers(journal: Journal): Users | undefined {
     const { config, directory } = this.#options;
     const before = declaredIn(journal);
-    const { all } = settled(before, this.declarations.all) ?? before;
+    const { all } = settled(before, this.declarations.all, nextVersionOf(journal)) ?? before;
     if (![...all.values()].some(({ isOn }) => isOn)) this.#options.log.warn(NOBODY);
     const isNewcomer = config.coordination.length > 1 && clusterIn(directory.store) === undefined;
     return isNewcomer && config.secretFile !== undefined && isOpen(all) ? undefined : all;
   }
 
   /**
-   * Merges the ACL users from the connected servers' config files into the journal, so that the new leader never serves
-   * clients with outdated users.
+   * Applies the edits in the connected servers' config files to the journal, so that the new leader never serves clients
+   * with outdated users.
    */
-  withUsers(found: StartJournal): StartJournal {
-    const journal = this.#isForced ? this.#withGone(found) : found;
+  withUsers(journal: StartJournal): StartJournal {
     const before = declaredIn(journal);
-    const next = settled(before, this.declarations.all);
-    if (next === undefined) return journal;
-    for (const { level, text } of newsOfUsers(before, next)) this.#options.log[level](ringText(text));
-    const version = (journal.users?.version ?? 0) + 1;
-    const users = { ...journal.users, version, lines: linesOf(next.all), declarers: next.declarers };
-    return { ...journal, users };
+    const version = nextVersionOf(journal);
+    const declarations = this.declarations.all;
+    const next = settled(before, declarations, version);
+    if (next === undefined && !this.#isForced) return journal;
+    const { all, configured } = next ?? before;
+    for (const { level, text } of next ? newsOfUsers(before, next) : [])
+      this.#options.log[level](ringText(text));
+    const left = this.#isForced ? configured && withoutAbsent(configured, declarations) : configured;
+    const stored = { declarers: undefined, ...storedFormOf(left, journal.level) };
+    return { ...journal, users: { ...journal.users, version, lines: linesOf(all), ...stored } };
   }
 
-  #withGone(journal: StartJournal): StartJournal {
-    const { users } = journal;
-    if (users?.declarers === undefined) return journal;
+  /** Follows the changes of the users in this server's file, and has `peers` declare them. */
+  declarerAmong(peers: Pick<Declarer, 'askToReread'> & { declare(): void }): Declarer {
     return {
-      ...journal,
-      users: { ...users, declarers: withAbsentGone(users.declarers, this.declarations.all) },
+      declared: () => this.declarations.own.users,
+      askToReread: (step) => peers.askToReread(step),
+      note: (step) => {
+        if (this.#file.step(step)) {
+          this.declarations.declare(this.#file.told);
+          peers.declare();
+        }
+        return this.#keep();
+      },
     };
   }
 
@@ -208,7 +222,12 @@ export class StartJournals {
   }
 
   #keep(): Promise<void> {
-    const kept = { options: this.#counted, settled: this.#settled, writing: this.#writing };
+    const kept = {
+      options: this.#counted,
+      settled: this.#settled,
+      writing: this.#writing,
+      usersNotes: this.#file.notes,
+    };
     return keepOptions(this.#options.directory.store, kept);
   }
 }

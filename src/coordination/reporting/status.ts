@@ -38,7 +38,7 @@ import { ringOf } from '../placement/ring.ts';
 import { upgradeStatusOf } from '../membership/upgrade.ts';
 import { settingsOf, type State, traitsOf } from '../state.ts';
 import { rejoinLeftMs } from '../membership/grace.ts';
-import { usersStatusOf } from '../settings/declarers.ts';
+import { usersStatusOf } from '../settings/declared-users.ts';
 
 const MEANING: Readonly<Record<ClusterState, string>> = {
   healthy: 'every partition has all its replicas',
@@ -118,8 +118,8 @@ export function statusOf(state: State): Status {
   const { view, lost } = state;
   const { replication, replicas, partitions } = settingsOf(state);
   const held = heldOf(view);
-  const { dump, move, maxmemory, declarers } = state.users.durable;
-  const users = usersStatusOf(declarers);
+  const { dump, move, maxmemory } = state.users.durable;
+  const users = usersStatusOf(state.users);
   return {
     epoch: view.epoch,
     replication,

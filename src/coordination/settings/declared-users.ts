@@ -1,192 +1,281 @@
 /**
- * Decides when the ACL users in the servers' configurations take effect (S4, S5). Here a *configuration* is a server's
- * config files and options. Each server *declares* its configured users to the leader, which records them in
- * `Declarers`.
+ * Decides how the servers' config files change the cluster's ACL users (S4, S5). Beside the users in force, the record
+ * holds one configuration for the whole cluster, `saved`, as a Redis has one file.
  *
- *     a server has started, or its configuration has changed
- *       ├─ no runtime change, or all servers have the same edit ───► the configurations, merged
- *       ├─ a runtime change, and this configuration was edited ────► the users in force, restricted by the edit
- *       └─ a runtime change, and no edit ──────────────────────────► no change, but a password ends `nopass`
+ *     a file differs from the same server's previous one ─► the difference changes `saved` and the users in force
+ *     CONFIG REWRITE or ACL SAVE ─────────────────────────► `saved` becomes the users that were in force
+ *     all files agree ────────────────────────────────────► `saved` becomes that file
+ *     all servers have restarted since the last command ──► the users in force become `saved`
  *
- * A runtime change, such as ACL SETUSER, lasts until every server has restarted. Nothing else changes the users, so a
- * failover never does. For an absent server, its last declaration is used.
+ * Invariants: a failover changes nothing. A server that joins with a file of its own only closes an open cluster.
  */
-import type { DeclaredUsers } from '../../common/message/servers.ts';
-import { fullLinesOf } from '../../redis/users/declared-lines.ts';
+import type { UsersStatus } from '../../common/message/admin.ts';
+import type { DeclaredLines, DeclaredUsers } from '../../common/message/servers.ts';
 import { DEFAULT_USER, userWith } from '../../redis/users/user.ts';
-import { isOpen, linesOf, type Users } from '../../redis/users/users.ts';
+import { isOpen, openUsers, type Users } from '../../redis/users/users.ts';
 import {
+  type Configured,
   type Declaration,
   type Declarations,
-  type Declarers,
-  knownStartOf,
-  NO_DECLARERS,
-  withPresent,
-} from './declarers.ts';
-import { merged, restricted, usersBy, type ConfiguredUsers } from './merged-users.ts';
-import { outvotedAfter, passwordsOf } from './outvoted-passwords.ts';
+  fileOf,
+  isNews,
+  machineOf,
+  type UsersFile,
+  withMachine,
+  withoutReplaced,
+} from './machine-files.ts';
+import { declaredOf, isInForce, merged, usersBy, usersOfFile } from './merged-users.ts';
+import { areAlike, edited, loginsOf, passwordsOf, rotatedBy, withoutPasswords } from './users-edit.ts';
 
 export interface Declared {
   readonly all: Users;
-  /** Undefined if no server's config files have ever named a user or a password. */
-  readonly declarers: Declarers | undefined;
+  /** Undefined until a leader has heard the first declarations. */
+  readonly configured: Configured | undefined;
 }
 
-/** The users after the declarations are applied. Undefined if no server has restarted or changed its config files. */
-export function settled({ all, declarers }: Declared, declarations: Declarations): Declared | undefined {
-  const before = declarers ?? NO_DECLARERS;
-  const news = declarations.present.filter((one) => isNews(before, one));
-  const seen = withPresent(before, declarations);
-  if (news.length === 0 && !isReworded(before, seen)) return undefined;
-  const withRetired = { ...seen, retired: retiredAfter(before, seen, declarations) };
-  const after = { ...withRetired, outvoted: outvotedAfter(before, withRetired, declarations) };
-  // Older Piazza versions do not record declarations. While such a server is connected, users that differ from the
-  // config files may come from a runtime change, so they are kept.
-  if (declarers === undefined && (declarations.hasEarlier === true || after.configurations.length === 0)) {
-    const users = closed(all, after);
-    return users === all ? undefined : { all: users, declarers };
+interface Known extends Declared {
+  readonly configured: Configured;
+}
+
+/** How many lacking logins are remembered for each server. Beyond that, the oldest count again if its file gains them. */
+const LACKS_MAX = 50_000;
+
+const NOTHING: Configured = { named: [], replaced: [], machines: [], files: [] };
+
+/**
+ * The users after the declarations, for the settings record `version`. Undefined if no server has joined, restarted or
+ * changed its file.
+ */
+export function settled(
+  { all, configured }: Declared,
+  declarations: Declarations,
+  version: number,
+): Declared | undefined {
+  if (configured === undefined) return founded(all, declarations);
+  const news = declarations.present.filter((one) => isNews(machineOf(configured, one), one));
+  if (news.length === 0) return undefined;
+  let state: Known = { all, configured };
+  for (const one of news) state = afterDeclaration(state, one, version);
+  state = { ...state, configured: withoutReplaced(state.configured, declarations) };
+  const isEdit = news.some((one) => (machineOf(configured, one) ?? one).digest !== one.digest);
+  return lapsed(agreed(rotated(state, declarations), isEdit));
+}
+
+/** Notes that a command has changed the users to `all`. */
+export const afterCommand = ({ all, configured }: Declared): Configured | undefined =>
+  configured && {
+    ...configured,
+    named: configured.named.filter((name) => all.has(name)),
+    machines: configured.machines.map((one) => ({ ...one, predatesCommand: true })),
+  };
+
+/** The users after ACL LOAD, which ends all changes by commands. */
+export function loaded({ all, configured }: Known, file: DeclaredLines, version: number): Declared {
+  const machines = configured.machines.map((one) => ({ ...one, predatesCommand: false }));
+  return lapsed({ all, configured: withSaved({ ...configured, machines, replaced: [] }, file, version) });
+}
+
+/** The users' part of the status. Undefined if all files agree, and their users are in force. */
+export function usersStatusOf({ all, configured = NOTHING }: Declared): UsersStatus | undefined {
+  const groups = new Map<string | undefined, readonly string[]>();
+  for (const one of configured.machines) {
+    const digest = firstAlike(configured, fileOf(configured, one))?.digest;
+    groups.set(digest, [...(groups.get(digest) ?? []), one.name]);
   }
-  const changedDeclarations = news.filter(
-    (one) => one.isAdopted !== true || knownStartOf(before, one) === undefined,
+  const isOverridden = isCommandKept(configured) && !areAlike(all, savedUsers({ all, configured }));
+  if (groups.size <= 1 && !isOverridden) return undefined;
+  const sorted = [...groups.values()].map((names) => names.toSorted());
+  return { groups: sorted.sort(([a = ''], [b = '']) => a.localeCompare(b)), isOverridden };
+}
+
+/** The first configuration is merged from the files of the servers that are there. */
+function founded(all: Users, { present, hasEarlier = false }: Declarations): Declared | undefined {
+  let configured = NOTHING;
+  for (const one of present) configured = withMachine(configured, one, { predatesCommand: false, lacks: [] });
+  const saved = merged(configured.files.map(({ declared }) => declared));
+  const state = { all, configured: withSaved(configured, saved) };
+  if (!hasEarlier) return lapsed(state);
+  // Versions without declarations do not record whether a command has changed the users, so those users are kept.
+  const users = closed(state).all;
+  return users === all ? undefined : { all: users, configured: undefined };
+}
+
+function afterDeclaration(before: Known, one: Declaration, version: number): Known {
+  const known = machineOf(before.configured, one);
+  const write = newWriteOf(before, one, version);
+  const state = write === undefined ? before : afterWrite(before, write);
+  if (known === undefined) return joined(closed(state), one, version);
+  const previous = usersOfFile(write?.users ?? fileOf(before.configured, known));
+  const isEdit = !areAlike(previous, usersOfFile(one.declared));
+  const isSameRun = known.start === one.start && !isEdit;
+  const next = isSameRun ? state : closed(state);
+  const had = loginsOf(previous);
+  const lacks = (machineOf(next.configured, one) ?? known).lacks.filter((login) => !had.has(login));
+  const skipped = [...lacks, ...(one.unsure ?? []).filter((login) => !had.has(login))];
+  const edit = { previous, file: one.declared, skipped };
+  const { all, configured } = isEdit ? afterEdit(next, edit, version) : next;
+  const has = loginsOf(usersOfFile(one.declared));
+  const rest = {
+    predatesCommand: isSameRun && known.predatesCommand,
+    lacks: lacks.filter((login) => !has.has(login)),
+  };
+  return { all, configured: withMachine(configured, one, rest) };
+}
+
+/** A new server's file counts only in an open cluster whose configuration no operator has changed. */
+function joined(before: Known, one: Declaration, version: number): Known {
+  const { saved, savedAt } = before.configured;
+  const file = usersOfFile(one.declared);
+  const counts = isOpen(before.all) && savedAt === undefined && (saved === undefined || !isOpen(file));
+  const edit = { previous: openUsers, file: one.declared, skipped: [] };
+  const { all, configured } = counts ? afterEdit(before, edit, version) : before;
+  const has = loginsOf(file);
+  const lacks = [...loginsOf(usersOfFile(configured.saved))].filter((login) => !has.has(login));
+  return { all, configured: withMachine(configured, one, { predatesCommand: false, lacks }) };
+}
+
+interface Write {
+  readonly users: DeclaredUsers;
+  /** The version of the record whose users were written, if an operator has asked this server to save them. */
+  readonly savedAt: number | undefined;
+}
+
+/** What Piazza itself has written into the server's file since the server's last recorded declaration. */
+function newWriteOf(state: Known, one: Declaration, version: number): Write | undefined {
+  if (one.written === undefined) return earlierWriteOf(state, one, version);
+  const { id, users = one.declared, savedAt } = one.written;
+  const { serial, writtenId = 0 } = machineOf(state.configured, one) ?? {};
+  // Leaders of earlier versions record no ids, so they may have handled a write that an edit has followed.
+  const isHandled = id <= writtenId || (serial === undefined && users !== one.declared);
+  if (isHandled || users === undefined) return undefined;
+  // After a forced quorum, the version may be one that the cluster has lost.
+  return { users, savedAt: savedAt === undefined ? undefined : Math.min(savedAt, version) };
+}
+
+/** Earlier versions do not say who asked for a write, so it saves the users if it has those in force. */
+function earlierWriteOf({ all, configured }: Known, one: Declaration, version: number): Write | undefined {
+  const { declared, digest, isAdopted = false } = one;
+  if (!isAdopted || declared === undefined || machineOf(configured, one)?.digest === digest) return undefined;
+  return { users: declared, savedAt: isInForce(declared, all) ? version - 1 : undefined };
+}
+
+/** A save that arrives after a later edit or save is void. */
+function afterWrite({ all, configured }: Known, { users, savedAt }: Write): Known {
+  if (savedAt === undefined || savedAt < (configured.savedAt ?? 0)) return { all, configured };
+  return { all, configured: withSaved({ ...configured, replaced: [] }, users, savedAt) };
+}
+
+interface FileEdit {
+  readonly previous: Users;
+  readonly file: DeclaredUsers | undefined;
+  /** The logins that are no news if the file has gained them. */
+  readonly skipped: readonly string[];
+}
+
+/** A file that no longer names any user or password is not counted. */
+function afterEdit(
+  { all, configured }: Known,
+  { previous, file, skipped }: FileEdit,
+  version: number,
+): Known {
+  if (file === undefined) return { all, configured };
+  const edit = { before: previous, after: usersOfFile(file) };
+  const names = rotatedBy(edit);
+  const before = usersOfFile(configured.saved);
+  const after = edited(before, { ...edit, skipped: new Set([...skipped, ...passwordsOf(previous, names)]) });
+  const had = loginsOf(previous);
+  const has = loginsOf(edit.after);
+  const lacked = new Set(skipped);
+  const isPutBack = (login: string): boolean => has.has(login) && !had.has(login) && !lacked.has(login);
+  const isNew = !areAlike(before, after);
+  // A new rotation also replaces the passwords that the configuration has from other files.
+  const old = passwordsOf(before, names).filter((login) => had.has(login) || (isNew && !has.has(login)));
+  const replaced = [...new Set([...configured.replaced, ...old])].filter((login) => !isPutBack(login));
+  const next = { ...configured, replaced };
+  const left = new Map([...all].filter(([name]) => edit.after.has(name) || !previous.has(name)));
+  if (!isNew) return { all: left, configured: next };
+  const mayBePassword = file.kind === 'set' || configured.saved?.kind !== 'replace';
+  return {
+    all: edited(left, { before, after }),
+    configured: withSaved(next, declaredOf(after, mayBePassword), version),
+  };
+}
+
+/** Ends the rotation of each replaced password that no file has any more. A minority that is down does not count. */
+function rotated({ all, configured }: Known, { present }: Declarations): Known {
+  const { saved, machines } = configured;
+  if (saved === undefined || configured.replaced.length === 0) return { all, configured };
+  const running = machines.filter(({ store }) => present.some((one) => one.store === store));
+  const files = (2 * running.length > machines.length ? running : machines).map((one) =>
+    loginsOf(usersOfFile(fileOf(configured, one))),
   );
-  const users =
-    changedDeclarations.length === 0 ? all : usersAfter(all, { before, after, changedDeclarations });
-  const next = { ...after, named: namedAfter(users, after) };
-  return { all: users, declarers: isHeld(next) && differs(users, next) ? next : withOverride(next, false) };
+  const before = usersOfFile(saved);
+  const after = withoutPasswords(
+    before,
+    new Set(configured.replaced.filter((login) => !files.some((file) => file.has(login)))),
+  );
+  const left = loginsOf(after);
+  const next = { ...configured, replaced: configured.replaced.filter((login) => left.has(login)) };
+  if (areAlike(before, after)) return { all, configured: next };
+  return {
+    all: edited(all, { before, after }),
+    configured: withSaved(next, declaredOf(after, saved.kind === 'set')),
+  };
 }
 
-/** The updated `declarers` after a client has changed the users to `all`. */
-export function afterOverride({ all, declarers }: Declared): Declarers | undefined {
-  if (declarers === undefined) return undefined;
-  const next = { ...declarers, named: declarers.named.filter((name) => all.has(name)) };
-  return withOverride(next, differs(all, next));
+/** Files that all agree are the configuration. After an edit, servers whose files name no user need not agree. */
+function agreed({ all, configured }: Known, isEdit: boolean): Known {
+  const { saved, machines, files } = configured;
+  const file = (files.find(({ declared }) => declared.kind === saved?.kind) ?? files[0])?.declared;
+  const isAgreed = files.every(({ declared }) => firstAlike(configured, declared) === files[0]);
+  const isEverywhere = file === undefined || machines.every(({ digest }) => digest !== undefined);
+  if (!isAgreed || !(isEverywhere || isEdit)) return { all, configured };
+  return { all, configured: withSaved({ ...configured, replaced: [] }, file) };
 }
 
-/** The users after ACL LOAD, for which every server has declared its file anew. ACL LOAD ends all runtime changes. */
-export function loaded(inForce: Users, declarers: Declarers): Declared {
-  const all = byConfigurations(inForce, declarers);
-  return { all, declarers: withOverride({ ...declarers, named: namedAfter(all, declarers) }, false) };
+/** Files agree if they have the same users, be it by `requirepass` or by `user` lines. */
+const firstAlike = ({ files }: Configured, file: DeclaredUsers | undefined): UsersFile | undefined =>
+  file && files.find(({ declared }) => areAlike(usersOfFile(declared), usersOfFile(file)));
+
+const isCommandKept = ({ machines }: Configured): boolean => machines.some((one) => one.predatesCommand);
+
+/** Ends the changes by commands, once every server has been restarted or edited since the last of them. */
+function lapsed(state: Known): Known {
+  const { saved, named } = state.configured;
+  const isKept = isCommandKept(state.configured);
+  const all = isKept ? state.all : savedUsers(state);
+  const isDefaultReset = !isKept && saved?.kind === 'set';
+  const left = named.filter((name) => all.has(name) && !(isDefaultReset && name === DEFAULT_USER));
+  const lines = saved?.kind === 'replace' ? usersOfFile(saved).keys() : [];
+  return { all, configured: { ...state.configured, named: [...new Set([...left, ...lines])] } };
 }
 
-export const areSameUsers = (a: Users, b: Users): boolean => linesOf(a).join('\n') === linesOf(b).join('\n');
+const savedUsers = ({ all, configured: { saved, named } }: Known): Users => usersBy(saved, all, named);
 
-export const fullTextOf = (declared: DeclaredUsers): string =>
-  (declared.kind === 'set' ? declared.words : fullLinesOf(declared)).join('\n');
-
-/**
- * Whether a config file has changed only in redundant ACL rules, such as `+get` after `+@all`. The users stay the same,
- * but the new text must be recorded for ACL LOAD.
- */
-const isReworded = (before: Declarers, after: Declarers): boolean =>
-  after.configurations.some(({ digest, declared }) => {
-    const old = before.configurations.find((one) => one.digest === digest)?.declared;
-    return old?.kind === 'replace' && fullTextOf(old) !== fullTextOf(declared);
-  });
-
-function isNews(before: Declarers, one: Declaration): boolean {
-  const known = knownStartOf(before, one);
-  return known === undefined || known.digest !== one.digest;
-}
-
-const isHeld = ({ servers }: Declarers): boolean => servers.some(({ isOverridden }) => isOverridden);
-
-const withOverride = (declarers: Declarers, isOverridden: boolean): Declarers => ({
-  ...declarers,
-  servers: declarers.servers.map((one) => ({ ...one, isOverridden: isOverridden && one.isGone !== true })),
-  overridden: isOverridden ? declarers.configurations.map(({ digest }) => digest) : [],
-});
-
-const wantedBy = (
-  inForce: Users,
-  { configurations, named, retired, outvoted = [] }: Declarers,
-): ConfiguredUsers => ({
-  each: configurations.map(({ declared }) => usersBy(declared, inForce, named)),
-  retired: new Set([...retired, ...outvoted]),
-});
-
-const byConfigurations = (inForce: Users, declarers: Declarers): Users =>
-  declarers.configurations.length === 0
-    ? usersBy(undefined, inForce, declarers.named)
-    : merged(wantedBy(inForce, declarers));
-
-/** Whether any single server's config files would change the users in force. */
-const differs = (inForce: Users, declarers: Declarers): boolean =>
-  wantedBy(inForce, declarers).each.some((users) => !areSameUsers(users, inForce));
-
-interface Step {
-  readonly before: Declarers;
-  readonly after: Declarers;
-  readonly changedDeclarations: readonly Declaration[];
-}
-
-function usersAfter(inForce: Users, { before, after, changedDeclarations }: Step): Users {
-  if (!isHeld(after)) return byConfigurations(inForce, after);
-  const changed = changedDeclarations.flatMap((one) => (isChanged(before, one) ? (one.declared ?? []) : []));
-  if (changed.length === 0) return closed(inForce, after);
-  const [only, other] = after.configurations;
-  if (other === undefined && !after.overridden.includes(only?.digest ?? ''))
-    return byConfigurations(inForce, after);
-  return restricted(inForce, {
-    before: wantedBy(inForce, before),
-    after: wantedBy(inForce, after),
-    changed: changed.map((declared) => usersBy(declared, inForce, after.named)),
-  });
-}
-
-/**
- * Whether a server's declared users have changed. A new server that declares the same as a known server is no change.
- */
-function isChanged({ servers }: Declarers, { store, digest }: Declaration): boolean {
-  const known = servers.find((one) => one.store === store);
-  return (known === undefined ? servers : [known]).every((one) => one.digest !== digest);
-}
-
-/** Makes the user `default` need a password again, if the config files require that. */
-function closed(inForce: Users, declarers: Declarers): Users {
-  if (!isOpen(inForce)) return inForce;
-  const wanted = byConfigurations(inForce, declarers);
-  const user = inForce.get(DEFAULT_USER);
+/** Makes the user `default` need a password again, if the configuration gives it one. */
+function closed(state: Known): Known {
+  const { all, configured } = state;
+  const user = all.get(DEFAULT_USER);
+  const wanted = usersOfFile(configured.saved);
   const other = wanted.get(DEFAULT_USER);
-  if (user === undefined || other === undefined || isOpen(wanted)) return inForce;
+  if (!isOpen(all) || isOpen(wanted) || user === undefined || other === undefined) return state;
   const login = { isOn: other.isOn, isOpen: other.isOpen, passwords: other.passwords };
-  return new Map(inForce).set(DEFAULT_USER, userWith(DEFAULT_USER, { ...user, ...login }));
+  return { all: new Map(all).set(DEFAULT_USER, userWith(DEFAULT_USER, { ...user, ...login })), configured };
 }
 
-/**
- * The passwords to ignore ("retired") because a server has removed them, and only an absent minority of servers still
- * declares them. This stops dead servers from keeping an old password valid, or bringing it back. A password is valid
- * again once a server adds it.
- */
-function retiredAfter(
-  before: Declarers,
-  after: Declarers,
-  { present, listed }: Declarations,
-): readonly string[] {
-  const retired = new Set(before.retired);
-  const here = present.map(({ digest }) => passwordsOf(after, digest));
-  const isMajority = 2 * present.length > listed;
-  present.forEach((one, at) => {
-    if (!isChanged(before, one) || one.digest === undefined) return;
-    const had = passwordsOf(before, before.servers.find(({ store }) => store === one.store)?.digest);
-    for (const password of here[at] ?? []) if (!had.has(password)) retired.delete(password);
-    for (const password of had)
-      if (isMajority && !here.some((all) => all.has(password))) retired.add(password);
+/** Replaces the configuration, and notes which of its new logins each server's file lacks. */
+function withSaved(
+  before: Configured,
+  saved: DeclaredUsers | undefined,
+  savedAt = before.savedAt,
+): Configured {
+  const had = loginsOf(usersOfFile(before.saved));
+  const gained = [...loginsOf(usersOfFile(saved))].filter((login) => !had.has(login));
+  const machines = before.machines.map((one) => {
+    if (gained.length === 0) return one;
+    const has = loginsOf(usersOfFile(fileOf(before, one)));
+    const lacks = new Set([...one.lacks, ...gained.filter((login) => !has.has(login))]);
+    return { ...one, lacks: [...lacks].slice(-LACKS_MAX) };
   });
-  const known = after.configurations.map(({ digest }) => passwordsOf(after, digest));
-  return [...retired].filter((password) => known.some((all) => all.has(password)));
-}
-
-/**
- * The names of the users that count as defined by config files, and so are deleted when their lines are removed. If
- * some servers declare full ACL lines and others only a password (`requirepass`), the only name added is `default`,
- * because those lines may have restricted its rights.
- */
-function namedAfter(all: Users, declarers: Declarers): readonly string[] {
-  const kinds = new Set(declarers.configurations.map(({ declared }) => declared.kind));
-  const left = declarers.named.filter((name) => all.has(name));
-  const others = left.filter((name) => name !== DEFAULT_USER);
-  if (kinds.size !== 1) return kinds.size === 0 ? left : [...others, DEFAULT_USER];
-  if (kinds.has('set')) return all.get(DEFAULT_USER)?.mayDoAll === true ? others : left;
-  const declared = wantedBy(all, declarers).each.flatMap((users) => [...users.keys()]);
-  return [...new Set([...left, ...declared])].filter((name) => all.has(name));
+  return { ...before, saved, savedAt, machines };
 }

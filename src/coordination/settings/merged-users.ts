@@ -1,9 +1,8 @@
 /**
- * Merges the users that the config files of several servers declare (S4).
+ * Turns declarations into ACL users and back, and merges the files with which a cluster's servers first start (S4).
  *
- * A user exists if every server declares it, and has only the rights and passwords that every server gives it. If the
- * servers have no password in common, a rotation is assumed to be under way, and both the old and the new password are
- * valid.
+ * In the merge, a user exists if every file has it, and has only the rights and passwords that every
+ * file gives it. If the files have no password in common, all of their passwords are valid.
  */
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { changedUsers } from '../../redis/users/change.ts';
@@ -13,21 +12,15 @@ import { Mistake } from '../../redis/users/rules.ts';
 import { sharedRights } from '../../redis/users/stricter.ts';
 import { DEFAULT_USER, userWith } from '../../redis/users/user.ts';
 import { linesOf, openUsers, type Users, usersFrom } from '../../redis/users/users.ts';
+import { areAlike } from './users-edit.ts';
 
 type Login = Pick<Rules, 'isOpen' | 'passwords'>;
-
-/** The users that each server's config files would produce. */
-export interface ConfiguredUsers {
-  readonly each: readonly Users[];
-  /** Passwords that no longer count, although a config file still has them, in the format of `passwordsIn`. */
-  readonly retired: ReadonlySet<string>;
-}
 
 /** A cache, since parsing thousands of users again would stall the leader. */
 const parsed = new WeakMap<DeclaredUsers, Users>();
 
 /**
- * The users that one server's config files produce. `named`: users that came from config files earlier, and are deleted
+ * The users that a configuration produces. `named`: users that came from config files earlier, and are deleted
  * when their lines are removed.
  */
 export function usersBy(
@@ -57,45 +50,43 @@ function withoutLines(inForce: Users, left: Users): Users {
   return canRepair ? new Map([...left, [DEFAULT_USER, user]]) : inForce;
 }
 
-export const passwordsIn = (users: Users): readonly string[] =>
-  [...users.values()].flatMap(({ name, passwords }) => passwords.map((hash) => `${name} ${hash}`));
+/** The users that a configuration produces by itself. */
+export const usersOfFile = (declared: DeclaredUsers | undefined): Users => usersBy(declared, openUsers, []);
 
-export const merged = (wanted: ConfiguredUsers): Users =>
-  shared(wanted.each, (name) => loginBy(wanted, name));
-
-interface Edit {
-  readonly before: ConfiguredUsers;
-  readonly after: ConfiguredUsers;
-  /** The entries of `after` that come from changed config files. */
-  readonly changed: readonly Users[];
-}
+/** Whether a configuration would leave these users as they are. */
+export const isInForce = (declared: DeclaredUsers, users: Users): boolean =>
+  areAlike(usersBy(declared, users, []), users);
 
 /**
- * Restricts the users in force to the users and rights that the changed config files also have. Passwords are added and
- * removed according to the difference between `before` and `after`.
+ * A configuration with these users. If `mayBePassword`, and they are no more than passwords of `default`, it has no
+ * `user` lines, and so leaves the users of ACL SETUSER alone.
  */
-export function restricted(inForce: Users, { before, after, changed }: Edit): Users {
-  return shared([inForce, ...changed], (name) => {
-    const old = inForce.get(name);
-    const was = loginBy(before, name);
-    const is = loginBy(after, name);
-    if (old === undefined || old.isOpen) return is;
-    if (is.isOpen || (was.isOpen === is.isOpen && was.passwords.join() === is.passwords.join())) return old;
-    const kept = old.passwords.filter((hash) => is.passwords.includes(hash) || !was.passwords.includes(hash));
-    const passwords = allIn([kept, is.passwords.filter((hash) => !was.passwords.includes(hash))]);
-    return passwords.length === 0 || is.passwords.length === 0 ? is : { isOpen: false, passwords };
-  });
+export function declaredOf(users: Users, mayBePassword: boolean): DeclaredUsers {
+  const user = users.get(DEFAULT_USER);
+  const isPassword = users.size === 1 && user?.isOn === true && user.mayDoAll && user.selectors.length === 0;
+  if (!mayBePassword || !isPassword) return { kind: 'replace', lines: linesOf(users) };
+  const logins = user.isOpen ? ['nopass'] : user.passwords.map((hash) => `#${hash}`);
+  return { kind: 'set', name: DEFAULT_USER, words: ['on', 'resetpass', ...logins] };
 }
 
-function shared(sources: readonly Users[], loginOf: (name: string) => Login): Users {
-  const [first = openUsers, ...others] = sources;
+/** `ignored`: passwords, as `NAME HASH`, that do not count among files without a common password. */
+export function merged(
+  files: readonly DeclaredUsers[],
+  ignored: ReadonlySet<string> = new Set(),
+): DeclaredUsers | undefined {
+  if (files.length <= 1) return files[0];
+  const each = files.map(usersOfFile);
+  const [first = openUsers, ...others] = each;
   const users = new Map<string, User>();
   for (const [name, user] of first) {
     const alike = others.flatMap((other) => other.get(name) ?? []);
-    if (alike.length === others.length) users.set(name, sharedUser(user, alike, loginOf(name)));
+    if (alike.length === others.length)
+      users.set(name, sharedUser(user, alike, loginBy([user, ...alike], ignored)));
   }
-  // Convert to lines and back, so that the users are exactly as every server will read them.
-  return usersFrom(linesOf(users), first);
+  return declaredOf(
+    users,
+    files.every(({ kind }) => kind === 'set'),
+  );
 }
 
 function sharedUser(first: User, others: readonly User[], { isOpen, passwords }: Login): User {
@@ -106,18 +97,16 @@ function sharedUser(first: User, others: readonly User[], { isOpen, passwords }:
   return isSame ? user : userWith(user.name, { ...user, isOpen, passwords });
 }
 
-/** A user's merged passwords. `nopass` applies only if every server's config files have it. */
-function loginBy({ each, retired }: ConfiguredUsers, name: string): Login {
-  const lists = each.flatMap((users) => {
-    const user = users.get(name);
-    return user === undefined || user.isOpen ? [] : [user.passwords];
-  });
+/** A user's merged passwords. `nopass` applies only if every file has it. */
+function loginBy(versions: readonly User[], ignored: ReadonlySet<string>): Login {
+  const closed = versions.filter(({ isOpen }) => !isOpen);
+  const lists = closed.map(({ passwords }) => passwords);
   const [first = [], ...others] = lists;
   const common = first.filter((hash) => others.every((list) => list.includes(hash)));
   if (common.length > 0 || lists.some((list) => list.length === 0))
     return { isOpen: false, passwords: common };
-  const passwords = allIn(lists).filter((hash) => !retired.has(`${name} ${hash}`));
-  return { isOpen: lists.length === 0, passwords };
+  const all = closed.flatMap(({ name, passwords }) =>
+    passwords.filter((hash) => !ignored.has(`${name} ${hash}`)),
+  );
+  return { isOpen: lists.length === 0, passwords: [...new Set(all)].sort() };
 }
-
-const allIn = (lists: readonly (readonly string[])[]): readonly string[] => [...new Set(lists.flat())].sort();

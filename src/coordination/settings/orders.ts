@@ -16,7 +16,7 @@ import { dumpText, withDump } from './loading.ts';
 import { maxmemoryText, withEdit, withMaxmemory } from './maxmemory.ts';
 import { isFirstStage, moveText, withMove } from './moves.ts';
 import { publish, sharedOf } from './shared-record.ts';
-import { usersText, withDeclarers, withUsers } from './users.ts';
+import { usersText, withConfigured, withUsers } from './users.ts';
 
 const ANSWER_MS = 2_000;
 
@@ -27,7 +27,7 @@ export function orderSetting(state: State, request: number, order: SharedOrder):
     state.effects.push({ kind: 'order-answer', request, refusal: changed });
     return;
   }
-  const shared = order.kind === 'users' ? withDeclarers(state, changed, order.change) : changed;
+  const shared = order.kind === 'users' ? withConfigured(state, changed, order.change) : changed;
   publish(state, shared, (record) => {
     const slaves = [...state.view.slaves.values()];
     users.orders.set(request, {

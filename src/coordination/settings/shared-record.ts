@@ -9,6 +9,7 @@ import type { SlaveId } from '../../common/ids.ts';
 import { usersChange, usersMessageOf, type UsersRecord } from '../journal.ts';
 import { sendTo, type State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';
+import { storedFormOf } from './earlier-declarers.ts';
 
 export const sharedOf = ({
   users: { all, libraries, dump, maxmemory, maxmemoryOptions, move },
@@ -27,7 +28,7 @@ export function publish(state: State, changed: Shared, then?: (record: UsersReco
   // Apply the change in memory now, so that the next change builds on it. Changes become durable in the same order.
   Object.assign(users, changed);
   users.version += 1;
-  const record = recordOf(users);
+  const record = { ...recordOf(users), ...storedFormOf(users.configured, state.level) };
   state.changes.push(usersChange(record));
   state.continuations.push(() => {
     users.durable = record;
@@ -53,7 +54,6 @@ const recordOf = ({
   dump,
   maxmemory,
   move,
-  declarers,
   maxmemoryOptions,
 }: State['users']): UsersRecord => ({
   version,
@@ -63,5 +63,4 @@ const recordOf = ({
   ...(maxmemory && { maxmemory }),
   ...(move && { move }),
   ...(maxmemoryOptions && { maxmemoryOptions }),
-  ...(declarers && { declarers }),
 });

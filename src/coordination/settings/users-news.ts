@@ -1,8 +1,7 @@
 /** The log messages about user changes that come from the servers' config files. They never contain a password. */
 import { differingPhrase } from '../../status/text/users-text.ts';
 import { isOpen, type Users } from '../../redis/users/users.ts';
-import type { Declared } from './declared-users.ts';
-import { usersStatusOf } from './declarers.ts';
+import { type Declared, usersStatusOf } from './declared-users.ts';
 import type { Phrase } from '../../common/text/phrase.ts';
 
 export interface UsersNews {
@@ -17,7 +16,7 @@ const listOf = (names: readonly string[]): string =>
   (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '');
 
 export function newsOfUsers(before: Declared, after: Declared): readonly UsersNews[] {
-  const status = usersStatusOf(after.declarers);
+  const status = usersStatusOf(after);
   const news = [
     ['info', changesText(before.all, after.all)],
     ['warn', status && differingPhrase(status)],
@@ -36,7 +35,7 @@ function changesText(before: Users, after: Users): string | undefined {
   return parts.length === 0 ? undefined : `the configuration: ${parts.join('; ')}`;
 }
 
-const isDeclared = ({ declarers }: Declared): boolean => (declarers?.configurations.length ?? 0) > 0;
+const isDeclared = ({ configured }: Declared): boolean => configured?.saved !== undefined;
 
 function leftoverText(before: Declared, after: Declared): string | undefined {
   if (!isDeclared(before) || isDeclared(after) || (isOpen(after.all) && after.all.size === 1))

@@ -5,8 +5,8 @@ import type { Users } from '../../redis/users/users.ts';
 import { supports } from '../../common/feature-version.ts';
 import { note, noteSeldom, type State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';
-import { afterOverride, areSameUsers, loaded, settled } from './declared-users.ts';
-import type { Declarations } from './declarers.ts';
+import { afterCommand, loaded, settled } from './declared-users.ts';
+import type { Declarations } from './machine-files.ts';
 import { newsOfUsers } from './users-news.ts';
 import { publish, sharedOf } from './shared-record.ts';
 import { tooEarly } from './too-early.ts';
@@ -14,16 +14,18 @@ import { named, phrase } from '../../common/text/phrase.ts';
 
 /**
  * Applies a client's change to the users, or returns why it is refused. ACL LOAD requires the same users file on all
- * servers, even absent ones, since merging different files might lock everybody out.
+ * servers, even absent ones, so that no server is left with a file that is not in force.
  */
 export function withUsers(
-  { users: { declarers }, view }: State,
+  { users: { configured }, view }: State,
   shared: Shared,
   change: UsersChange,
 ): Shared | string {
-  if (change.kind === 'replace' && declarers !== undefined && declarers.configurations.length > 1) {
-    const [first] = declarers.servers.filter(({ digest }) => digest !== undefined);
-    const others = declarers.servers.filter(({ digest }) => digest !== undefined && digest !== first?.digest);
+  if (change.kind === 'replace' && configured !== undefined && configured.files.length > 1) {
+    const [first] = configured.machines.filter(({ digest }) => digest !== undefined);
+    const others = configured.machines.filter(
+      ({ digest }) => digest !== undefined && digest !== first?.digest,
+    );
     return `${others.map(({ name }) => name).join(', ')} cannot read this users file now: bring all servers back, or use ACL SETUSER. Nothing was changed`;
   }
   if (
@@ -43,27 +45,25 @@ const namesDatabases = (users: Users, change: UsersChange): boolean =>
   change.kind === 'set' &&
   users.get(change.name)?.grants.some(({ databases }) => databases !== undefined) === true;
 
-/**
- * Records that a client's change overrides the users that the servers' config files declare (`declarers`). ACL LOAD
- * ends all earlier overrides.
- */
-export function withDeclarers({ users }: State, changed: Shared, { kind }: UsersChange): Shared {
-  if (kind === 'replace' && users.declarers !== undefined) {
-    const { all, declarers } = loaded(users.all, users.declarers);
-    users.declarers = declarers;
-    return { ...changed, all };
+/** Records that a command has changed the users (S5). ACL LOAD instead ends the changes of all earlier commands. */
+export function withConfigured({ users }: State, changed: Shared, change: UsersChange): Shared {
+  const { configured } = users;
+  if (change.kind === 'replace' && configured !== undefined) {
+    const next = loaded({ all: users.all, configured }, change, users.version + 1);
+    users.configured = next.configured;
+    return { ...changed, all: next.all };
   }
-  if (!areSameUsers(users.all, changed.all))
-    users.declarers = afterOverride({ all: changed.all, declarers: users.declarers });
+  const isBarrier = change.kind === 'set' && change.words.length === 0 && users.all.has(change.name);
+  if (!isBarrier) users.configured = afterCommand({ all: changed.all, configured });
   return changed;
 }
 
 export function onDeclarations(state: State, declarations: Declarations): void {
   const { users } = state;
-  const next = settled(users, declarations);
+  const next = settled(users, declarations, users.version + 1);
   if (next === undefined) return;
   for (const { level, text } of newsOfUsers(users, next)) note(state, 'ordered', text, { level });
-  users.declarers = next.declarers;
+  users.configured = next.configured;
   publish(state, { ...sharedOf(state), all: next.all });
 }
 

@@ -24,7 +24,7 @@ import {
 } from './rules.ts';
 import type { Selector, User } from './rights.ts';
 import { countOf, hasTooManyRules, RULES_MAX } from './rule-count.ts';
-import { DEFAULT_USER, JOINER, NO_RULES, OPEN_RULES, userWith } from './user.ts';
+import { DEFAULT_USER, JOINER, NO_RULES, OPEN_RULES, shownLine, userWith } from './user.ts';
 
 /** The users by name. The user `default` always exists. */
 export type Users = ReadonlyMap<string, User>;
@@ -40,6 +40,9 @@ const badName = new Mistake("Usernames can't contain spaces or null characters")
 /** The users' lines, sorted by name as Redis lists them. */
 export const linesOf = (users: Users): readonly string[] =>
   [...users.values()].sort((a, b) => (a.name < b.name ? -1 : 1)).map(({ line }) => line);
+
+/** The text of a users file, as ACL SAVE writes it. */
+export const fileTextOf = (users: Users): string => `${linesOf(users).map(shownLine).join('\n')}\n`;
 
 /** Adds or changes a user. Passwords are latin1 strings. */
 export function withUser(

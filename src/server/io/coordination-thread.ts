@@ -9,7 +9,8 @@ import type { DumpLoad } from '../../common/dump-load.ts';
 import { unreachable } from '../../common/invariant.ts';
 import type { Ending } from '../../common/io/process.ts';
 import type { RewriteStep } from '../../common/maxmemory.ts';
-import type { DeclaredUsers, ServerPorts } from '../../common/message/servers.ts';
+import type { ServerPorts } from '../../common/message/servers.ts';
+import type { UsersStep } from '../../common/users-notes.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { ClusterFacts, Coordination, OwnFigures } from '../../gateway/io/port.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
@@ -74,8 +75,8 @@ export class CoordinationThread implements Coordination {
     return this.#call({ kind: 'users', request, by });
   }
 
-  adoptUsers(users: DeclaredUsers): void {
-    void this.#call({ kind: 'rewritten', users });
+  async noteUsers(step: UsersStep): Promise<void> {
+    await this.#call({ kind: 'users-step', step });
   }
 
   async noteRewrite(step: RewriteStep): Promise<void> {

@@ -89,8 +89,8 @@ async function answerOf(
       return adminAnswerOf(server, call);
     case 'users':
       return front.changeUsers(call.request, call.by);
-    case 'rewritten':
-      front.adoptUsers(call.users);
+    case 'users-step':
+      await front.noteUsers(call.step);
       return undefined;
     case 'rewrite-step':
       await front.noteRewrite(call.step);

@@ -7,7 +7,8 @@ import type { DumpLoad } from '../../common/dump-load.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { LogLevel } from '../../common/io/log.ts';
 import type { RewriteStep } from '../../common/maxmemory.ts';
-import type { DeclaredUsers, ServerPorts } from '../../common/message/servers.ts';
+import type { ServerPorts } from '../../common/message/servers.ts';
+import type { UsersStep } from '../../common/users-notes.ts';
 import type { ClusterFacts, OwnFigures } from '../../gateway/io/port.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { Refused } from '../../redis/users/access-log.ts';
@@ -29,8 +30,8 @@ export interface SharedTuning {
 export type Call =
   | { readonly kind: 'admin'; readonly words: readonly string[]; readonly by: string }
   | { readonly kind: 'users'; readonly request: UsersRequest; readonly by: string }
-  /** The ACL users that the config file declares after CONFIG REWRITE. */
-  | { readonly kind: 'rewritten'; readonly users: DeclaredUsers }
+  /** The steps of CONFIG REWRITE, for the ACL users and for `maxmemory`. */
+  | { readonly kind: 'users-step'; readonly step: UsersStep }
   | { readonly kind: 'rewrite-step'; readonly step: RewriteStep }
   /** The settings after CONFIG SET. */
   | { readonly kind: 'settings'; readonly tuning: SharedTuning }

@@ -6,9 +6,9 @@ import { wordingOf } from '../text/machine-words.ts';
 import type { Phrase } from '../../common/text/phrase.ts';
 
 const ALIKE =
-  'give every server the same requirepass, user lines or files, and restart those that you have changed';
+  'send CONFIG REWRITE, or ACL SAVE to each server; or give every server the same requirepass, user lines or files, and restart those that you have changed';
 const SAVE =
-  'to keep the change, make it in the configuration of every server; with a users file, send ACL SAVE to each';
+  'to keep the change, send CONFIG REWRITE or ACL SAVE, or make it in the configuration of every server';
 
 export function usersFindings({ status }: Observations): readonly Finding[] {
   const { users } = status;

@@ -11,7 +11,7 @@ export function differingPhrase({ groups }: UsersStatus): Phrase | undefined {
     groups.map((names) => joined(names.map(named))),
     ' | ',
   );
-  return phrase`the servers' configurations differ in users or passwords (${sides}): only the users and rights that all servers grant are in force`;
+  return phrase`the servers' configurations differ in users or passwords (${sides}): a file changes the users only where it is edited`;
 }
 
 export const overriddenText = ({ isOverridden }: UsersStatus): string | undefined =>

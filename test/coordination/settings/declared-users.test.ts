@@ -1,126 +1,23 @@
-/** A model of machines that are restarted with other files, die and take the lead, while clients change the users. */
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { storeId } from '../../../src/common/ids.ts';
-import type { DeclaredUsers } from '../../../src/common/message/servers.ts';
+import { decodeFromServer, encodeControl } from '../../../src/common/message/control-codec.ts';
+import type { DeclaredLines, DeclaredUsers } from '../../../src/common/message/servers.ts';
+import { loaded, settled, usersStatusOf } from '../../../src/coordination/settings/declared-users.ts';
+import { configuredIn, storedFormOf } from '../../../src/coordination/settings/earlier-declarers.ts';
 import { digestOf } from '../../../src/coordination/settings/io/declarations.ts';
-import {
-  afterOverride,
-  type Declared,
-  loaded,
-  settled,
-} from '../../../src/coordination/settings/declared-users.ts';
-import {
-  type Declaration,
-  type Declarations,
-  usersStatusOf,
-  withAbsentGone,
-} from '../../../src/coordination/settings/declarers.ts';
-import { newsOfUsers } from '../../../src/coordination/settings/users-news.ts';
+import { withoutAbsent } from '../../../src/coordination/settings/machine-files.ts';
 import { changedUsers } from '../../../src/redis/users/change.ts';
 import { HASHED, isOpen, linesOf, openUsers, type Users, usersFrom } from '../../../src/redis/users/users.ts';
 import { directivesIn, type Directive } from '../../../src/server/config/directives.ts';
 import { usersChangeOf } from '../../../src/server/config/users.ts';
-import { decodeFromServer, encodeControl } from '../../../src/common/message/control-codec.ts';
-import { ringText } from '../../../src/common/text/phrase.ts';
-
-type File = DeclaredUsers | undefined;
-
-/** A password is a letter, and its hash that letter 64 times. */
-const hashed = (rules: string): string =>
-  rules.replace(/>(\w)/g, (_, letter: string) => `#${letter.repeat(64)}`);
-const password = (rules: string): File => ({
-  kind: 'set',
-  name: 'default',
-  words: ['on', 'resetpass', ...hashed(rules).split(' ')],
-});
-const lines = (...users: readonly string[]): File => ({
-  kind: 'replace',
-  lines: linesOf(usersFrom(users.map((user) => `user ${hashed(user)}`))),
-});
-const ADMIN = 'default on >a ~* &* +@all';
-const APP = 'app on >c ~app:* +get +set';
-
-class Machines {
-  state: Declared = { all: openUsers, declarers: undefined };
-  readonly log: string[] = [];
-  readonly running = new Map<number, Declaration>();
-  /** As each machine has last read it. */
-  readonly files = new Map<number, File>();
-  readonly #listed: number;
-  #starts = 0;
-
-  constructor(...files: readonly File[]) {
-    this.#listed = files.length;
-    files.forEach((file, at) => this.boot(at, file));
-    this.elect();
-  }
-
-  get declarations(): Declarations {
-    return { present: [...this.running.values()], listed: this.#listed };
-  }
-
-  boot(at: number, declared: File): void {
-    const [store, start] = [storeId(`${at}`.repeat(32)), `${(this.#starts += 1)}`];
-    this.files.set(at, declared);
-    this.running.set(at, { store, name: `m${at}`, start, declared, digest: declared && digestOf(declared) });
-  }
-
-  /** What each new leader does, and the leader whenever a server comes or goes. */
-  elect(): this {
-    const next = settled(this.state, this.declarations);
-    if (next !== undefined) this.log.push(...newsOfUsers(this.state, next).map(({ text }) => ringText(text)));
-    this.state = next ?? this.state;
-    return this;
-  }
-
-  kill(at: number): this {
-    this.running.delete(at);
-    return this.elect();
-  }
-
-  restart(at: number, ...file: [] | [File]): this {
-    this.kill(at).boot(at, file.length === 0 ? this.files.get(at) : file[0]);
-    return this.elect();
-  }
-
-  /** Its file changes while it runs. */
-  edit(at: number, declared: File, isAdopted = false): this {
-    const before = this.running.get(at) ?? expect.fail('it does not run');
-    this.files.set(at, declared);
-    this.running.set(at, { ...before, declared, digest: declared && digestOf(declared), isAdopted });
-    return this.elect();
-  }
-
-  setUser(line: string): this {
-    const [name = '', ...words] = hashed(line).split(' ');
-    const all = changedUsers(this.state.all, { kind: 'set', name, words }) as Users;
-    this.state = { all, declarers: afterOverride({ ...this.state, all }) };
-    return this;
-  }
-
-  /** Each user with its passwords. */
-  get logins(): string {
-    const all = [...this.state.all.values()].sort((a, b) => a.name.localeCompare(b.name));
-    const letters = (hashes: readonly string[]): string =>
-      hashes
-        .map(([letter]) => letter)
-        .sort()
-        .join('');
-    return all.map((user) => `${user.name}:${user.isOpen ? '*' : letters(user.passwords)}`).join(' ');
-  }
-}
-
-const three = (file: File): Machines => new Machines(file, file, file);
-const stepsOf = (machines: Machines, ...file: [] | [File]): readonly string[] =>
-  [0, 1, 2].map((at) => machines.restart(at, ...file).logins);
+import { ADMIN, APP, type File, hashed, lines, Machines, password, stepsOf, three } from './machines.ts';
 
 describe('the users of the configurations', () => {
   it('hold again when the only machine is restarted', () => {
     expect(new Machines(password('>a')).setUser('default nopass').restart(0).logins).to.equal('default:a');
     const machine = new Machines(lines(ADMIN, APP)).setUser('more on >d').setUser('app +del').restart(0);
-    expect(linesOf(machine.state.all)).to.deep.equal((lines(ADMIN, APP) as { lines: string[] }).lines);
+    expect(linesOf(machine.state.all)).to.deep.equal(lines(ADMIN, APP).lines);
   });
 
   it('leave the users of ACL SETUSER beside a password, but not those of deleted lines', () => {
@@ -146,10 +43,15 @@ describe('the users of the configurations', () => {
     }
   });
 
-  it('do not open it, or add a user, while a stricter machine is away', () => {
+  it('do not open it while a machine with a password is away', () => {
     const machines = new Machines(password('nopass'), password('nopass'), lines(ADMIN)).kill(2);
-    expect(machines.restart(0, lines(APP)).restart(1, lines(APP)).logins).to.equal('default:a');
+    expect(machines.restart(0, lines(APP)).restart(1, lines(APP)).logins).to.equal('app:c default:a');
     expect(machines.restart(2, lines(APP)).logins).to.equal('app:c default:*');
+    expect(stepsOf(three(password('>a')), password('nopass'))).to.deep.equal([
+      'default:a',
+      'default:a',
+      'default:*',
+    ]);
   });
 
   it('take both passwords during a rolling change, and the old one never again', () => {
@@ -162,17 +64,17 @@ describe('the users of the configurations', () => {
     expect([machines.logins, machines.restart(2).logins]).to.deep.equal(['default:b', 'default:b']);
   });
 
-  it('delete a user with the first machine, and add one with the last', () => {
+  it('delete a user and add one with the first machine', () => {
     const machines = three(lines(ADMIN, APP));
     expect(stepsOf(machines, lines(ADMIN))).to.deep.equal(Array(3).fill('default:a'));
-    expect(stepsOf(machines, lines(ADMIN, APP))).to.deep.equal(['default:a', 'default:a', 'app:c default:a']);
+    expect(stepsOf(machines, lines(ADMIN, APP))).to.deep.equal(Array(3).fill('app:c default:a'));
   });
 
   it('leave a change of run time until every machine has restarted, unless it opens the cluster', () => {
     const machines = three(password('>a')).setUser('default resetpass >b');
-    expect(usersStatusOf(machines.state.declarers)?.isOverridden).to.equal(true);
+    expect(usersStatusOf(machines.state)?.isOverridden).to.equal(true);
     expect(stepsOf(machines)).to.deep.equal(['default:b', 'default:b', 'default:a']);
-    expect(usersStatusOf(machines.state.declarers)).to.equal(undefined);
+    expect(usersStatusOf(machines.state)).to.equal(undefined);
     expect(machines.setUser('default nopass').restart(1).logins).to.equal('default:a');
   });
 
@@ -202,43 +104,160 @@ describe('the users of the configurations', () => {
     expect([machines.logins, machines.kill(0).restart(1).logins]).to.deep.equal(['default:b', 'default:b']);
   });
 
-  it('count machines that a forced quorum has given up only until a file is changed', () => {
-    const machines = new Machines(password('nopass'), password('>a'), password('>a')).kill(1).kill(2);
-    const { all, declarers } = machines.state;
-    machines.state = { all, declarers: declarers && withAbsentGone(declarers, machines.declarations) };
-    expect(machines.restart(0).logins).to.equal('default:a');
-    expect(machines.setUser('default resetpass').restart(0).logins).to.equal('default:a');
-    expect(machines.edit(0, password('>b')).logins).to.equal('default:b');
+  it('change nothing by a forced quorum, and then forget the machines that it has given up', () => {
+    const machines = three(password('>a')).setUser('default resetpass >b').restart(0).kill(1).kill(2);
+    const { all, configured = expect.fail('nothing is declared') } = machines.state;
+    machines.state = { all, configured: withoutAbsent(configured, machines.declarations) };
+    expect([machines.elect().logins, machines.restart(0).logins]).to.deep.equal(['default:b', 'default:a']);
+    expect(machines.edit(0, password('>c')).logins).to.equal('default:c');
   });
 
   it('delete no user that was added while a file was saved', () => {
-    const machine = new Machines(lines(ADMIN))
-      .setUser(APP)
-      .setUser('own on >d')
-      .edit(0, lines(ADMIN, APP), true);
+    const machine = new Machines(lines(ADMIN)).setUser(APP).setUser('own on >d').save(0, lines(ADMIN, APP));
     expect(machine.logins).to.equal('app:c default:a own:d');
-    machine.edit(0, lines(ADMIN, APP, 'own on >d'), true);
-    expect(usersStatusOf(machine.state.declarers)).to.equal(undefined);
+    machine.save(0, lines(ADMIN, APP, 'own on >d'));
+    expect(usersStatusOf(machine.state)).to.equal(undefined);
   });
 
-  it('only close the cluster while a server of an earlier version runs', () => {
+  it('only close the cluster while a server runs that declares nothing', () => {
     const declarations = { ...three(password('>a')).declarations, hasEarlier: true };
     const all = usersFrom([`user default on ${hashed('>b')}`]);
-    expect(settled({ all, declarers: undefined }, declarations)).to.equal(undefined);
+    expect(settled({ all, configured: undefined }, declarations, 1)).to.equal(undefined);
     expect(
-      isOpen(settled({ all: openUsers, declarers: undefined }, declarations)?.all ?? openUsers),
+      isOpen(settled({ all: openUsers, configured: undefined }, declarations, 1)?.all ?? openUsers),
     ).to.equal(false);
   });
 
-  it('keep a change of run time while only some machines have saved it', () => {
-    const file = lines('default on >b ~* &* +@all');
-    const saved = three(lines(ADMIN)).setUser('default resetpass >b').edit(0, file, true);
-    expect(saved.kill(0).restart(1).restart(0).logins).to.equal('default:b');
-    const withApp = lines(ADMIN, APP);
-    const added = three(lines(ADMIN)).kill(2).setUser(APP).edit(0, withApp, true).edit(1, withApp, true);
-    expect(added.restart(2).logins).to.equal('app:c default:a');
+  it('keep for good what one machine has saved', () => {
+    const saved = three(lines(ADMIN))
+      .setUser('default resetpass >b')
+      .save(0, lines('default on >b ~* &* +@all'));
+    expect(stepsOf(saved)).to.deep.equal(Array(3).fill('default:b'));
     const alone = new Machines(password('>a'), undefined, undefined).kill(0).setUser('default resetpass >b');
     expect(alone.restart(0).logins).to.equal('default:b');
+  });
+
+  it('keep the restrictions of a command when the same user is edited', () => {
+    const machines = three(lines(ADMIN, APP))
+      .setUser('app off -set')
+      .restart(0, lines(ADMIN, `${APP} +del`));
+    const { isOn, allowed } = machines.state.all.get('app') ?? expect.fail('the user is gone');
+    expect([isOn, allowed.has('get'), allowed.has('set')]).to.deep.equal([false, true, false]);
+  });
+
+  it('agree whether a file has a password as requirepass or in a line', () => {
+    expect(usersStatusOf(three(password('>a')).follow(2, lines(ADMIN)).state)).to.equal(undefined);
+  });
+
+  it('count the same edit in several files once', () => {
+    const machines = three(password('>a')).kill(2).restart(0, password('>b')).restart(1, password('>b'));
+    machines.setUser('default resetpass >c').save(0, password('>c')).follow(1, password('>c'));
+    expect(machines.restart(2, password('>b')).logins).to.equal('default:c');
+  });
+
+  it('take no outdated declaration for an edit', () => {
+    const machines = three(password('>a >b'));
+    const first = machines.declarations;
+    machines.edit(0, password('>b')).restart(1, password('>b'));
+    expect(machines.elect(first).logins).to.equal('default:b');
+  });
+
+  it('keep a save that is heard after the other machines have followed it', () => {
+    const machines = three(password('>a')).restart(0, password('>b')).setUser('default resetpass >c');
+    const save = { kind: 'written', users: password('>c'), savedAt: machines.version } as const;
+    machines
+      .follow(1, password('>c'))
+      .follow(2, password('>c'))
+      .join(2, password('>a'))
+      .step(0, save)
+      .elect();
+    expect(stepsOf(machines)).to.deep.equal(Array(3).fill('default:c'));
+  });
+
+  it('take nothing for an edit that a machine was writing when it crashed', () => {
+    const crashed = (): Machines =>
+      three(password('>a'))
+        .setUser('default resetpass >b')
+        .step(2, { kind: 'writing', users: password('>b') })
+        .setUser('default resetpass >c');
+    expect(crashed().restart(2, password('>b')).logins).to.equal('default:c');
+    expect(crashed().restart(2, password('>b >d')).logins).to.equal('default:cd');
+    expect(crashed().restart(2, password('>a >d')).logins).to.equal('default:cd');
+  });
+
+  describe('when a machine joins', () => {
+    function two(file: File): Machines {
+      const machines = new Machines(file, file);
+      machines.listed = 3;
+      return machines;
+    }
+
+    it('bring no revoked password back, also after it has followed a rewrite', () => {
+      const machines = two(password('>a')).setUser('default resetpass >b');
+      machines.save(0, password('>b')).follow(1, password('>b')).setUser('default resetpass >c');
+      expect(machines.join(2, password('>a')).logins).to.equal('default:c');
+      expect(stepsOf(machines.follow(2, password('>c')))).to.deep.equal([
+        'default:c',
+        'default:b',
+        'default:b',
+      ]);
+      expect(machines.log.at(-1)).to.contain('(m0, m1 | m2)');
+    });
+
+    it('stay as they are, whatever its file says', () => {
+      for (const file of [undefined, password('nopass'), password('>b'), lines(APP)])
+        expect(stepsOf(two(lines(ADMIN, APP)).join(2, file))).to.deep.equal(Array(3).fill('app:c default:a'));
+      expect(stepsOf(two(undefined).setUser('default >b').join(2, password('>a')))).to.deep.equal(
+        Array(3).fill('default:b'),
+      );
+    });
+
+    it('take its password only if the cluster has never had one', () => {
+      for (const file of [undefined, password('nopass')])
+        expect(two(file).join(2, password('>a')).logins).to.equal('default:a');
+      const opened = two(password('>a')).setUser('default nopass').save(0, password('nopass'));
+      expect(opened.join(2, password('>a')).logins).to.equal('default:*');
+    });
+
+    it('are those of the new machines once all have been replaced', () => {
+      const machines = three(password('>a'));
+      const logins = [0, 1, 2].map((at) => machines.join(at, password('>b')).logins);
+      expect(logins).to.deep.equal(['default:a', 'default:a', 'default:b']);
+    });
+  });
+
+  describe('until the upgrade from 0.4 is finished', () => {
+    const stored = ({ state, version }: Machines, level: number) => ({
+      version,
+      lines: linesOf(state.all),
+      ...storedFormOf(state.configured, level),
+    });
+    const changed = (): Machines =>
+      three(password('>a'))
+        .setUser('default resetpass >b')
+        .save(0, password('>b'))
+        .setUser('default resetpass >c');
+
+    it('are also stored in the earlier form, which keeps them', () => {
+      const machines = changed();
+      expect(stored(machines, 13)).not.to.have.property('declarers');
+      expect(configuredIn(stored(machines, 12))).to.equal(machines.state.configured);
+      machines.state = {
+        ...machines.state,
+        configured: configuredIn({ ...stored(machines, 12), configured: undefined }),
+      };
+      expect([machines.elect().logins, ...stepsOf(machines)]).to.deep.equal([
+        'default:c',
+        'default:c',
+        'default:c',
+        'default:b',
+      ]);
+    });
+
+    it('follow the earlier form if an earlier leader has changed it', () => {
+      const { declarers } = stored(three(password('>d')), 12);
+      expect(configuredIn({ ...stored(changed(), 12), declarers })?.saved).to.deep.equal(password('>d'));
+    });
   });
 
   it('keep both passwords of a rolling change while the changed machine is down, or has heard nobody yet', () => {
@@ -254,29 +273,24 @@ describe('the users of the configurations', () => {
     expect(machines.restart(0, lines(ADMIN, 'app on')).logins).to.equal('app: default:a');
   });
 
-  describe('after a machine has saved a later password than the others', () => {
+  describe('after a machine has followed a rewrite late, and so has a later password than the others', () => {
     function late(saved = '>b'): Machines {
       const machines = three(password('>a')).kill(2).setUser(`default resetpass ${saved}`);
-      machines.edit(0, password(saved), true).edit(1, password(saved), true);
-      return machines.setUser('default resetpass >c').restart(2).edit(2, password('>c'), true);
+      machines.save(0, password(saved)).follow(1, password(saved));
+      return machines.setUser('default resetpass >c').restart(2).follow(2, password('>c'));
     }
 
-    it("have only the others' password once all have restarted", () => {
+    it('have only the saved password once all have restarted', () => {
       expect(stepsOf(late())).to.deep.equal(['default:c', 'default:b', 'default:b']);
       expect(stepsOf(late('>a'))).to.deep.equal(['default:c', 'default:a', 'default:a']);
     });
 
-    it('have the later one when the others save it, too', () => {
-      const machines = late().edit(0, password('>c'), true).edit(1, password('>c'), true);
-      expect(stepsOf(machines)).to.deep.equal(Array(3).fill('default:c'));
+    it('have the later one after another rewrite', () => {
+      expect(stepsOf(late().save(2, password('>c')))).to.deep.equal(Array(3).fill('default:c'));
     });
 
     it('have both while an operator rolls the later one out', () => {
       expect(late().restart(1).restart(0, password('>c')).logins).to.equal('default:bc');
-    });
-
-    it('have the later one if the others name none', () => {
-      expect(stepsOf(late('nopass'))).to.deep.equal(Array(3).fill('default:c'));
     });
   });
 
@@ -299,16 +313,6 @@ describe('the users of the configurations', () => {
     type Step = typeof step extends fc.Arbitrary<infer One> ? One : never;
 
     const usersIn = (declared: DeclaredUsers): Users => changedUsers(openUsers, declared) as Users;
-    const declaredBy = ({ files }: Machines): readonly DeclaredUsers[] =>
-      [...files.values()].flatMap((one) => one ?? []);
-
-    function expectWithinFiles(machines: Machines): void {
-      for (const declared of declaredBy(machines).filter(({ kind }) => kind === 'replace'))
-        for (const { name, allowed } of machines.state.all.values()) {
-          const wanted = usersIn(declared).get(name) ?? expect.fail(`${name} is not in every file`);
-          expect(allowed.size).to.be.at.most(wanted.allowed.size);
-        }
-    }
 
     function play(machines: Machines, { kind, at, file: edited, line }: Step): void {
       const before = machines.state;
@@ -317,9 +321,10 @@ describe('the users of the configurations', () => {
         if (machines.running.size === 3) expect(machines.kill(at).state, 'a failover').to.equal(before);
       } else {
         machines.restart(at, kind === 'edit' ? edited : machines.files.get(at));
-        const wasClosed = !isOpen(before.all);
-        const demanding = [...machines.files].filter(([, one]) => one !== undefined && !isOpen(usersIn(one)));
-        if (demanding.some(([other]) => wasClosed || machines.running.has(other)))
+        const isDemanded = [...machines.files.values()].some(
+          (one) => one !== undefined && !isOpen(usersIn(one)),
+        );
+        if (isDemanded)
           expect(isOpen(machines.state.all), 'open although a file has a password').to.equal(false);
       }
     }
@@ -327,14 +332,11 @@ describe('the users of the configurations', () => {
     it('never change by a failover, never open, and end as the files say', () => {
       const check = (first: readonly File[], steps: readonly Step[], last: File): void => {
         const machines = new Machines(...first);
-        let hasSet = false;
         for (const one of steps) {
           play(machines, { ...one, at: one.at % first.length });
-          hasSet ||= one.kind === 'set';
-          if (!hasSet) expectWithinFiles(machines);
         }
         first.forEach((_, at) => machines.restart(at, last));
-        expect(usersStatusOf(machines.state.declarers)).to.equal(undefined);
+        expect(usersStatusOf(machines.state)).to.equal(undefined);
         if (last?.kind === 'replace') expect(linesOf(machines.state.all)).to.deep.equal(last.lines);
         if (last?.kind === 'set')
           expect(machines.state.all.get('default')?.line).to.equal(usersIn(last).get('default')?.line);
@@ -370,10 +372,10 @@ describe('a configuration with rules that change nothing', () => {
   });
 
   it('gives ACL LOAD such rules if they are all that is new', () => {
-    const machines = new Machines(declaredBy(SHORT)).edit(0, declaredBy(IDLE), true);
-    const { all, declarers = expect.fail('nothing is declared') } = machines.state;
+    const file = declaredBy(IDLE) as DeclaredLines;
+    const machines = new Machines(declaredBy(SHORT)).setUser('own on >d').follow(0, file);
+    const { all, configured = expect.fail('nothing is declared') } = machines.state;
     expect(commandsIn(all)).to.equal('-@all +@read');
-    expect(commandsIn(loaded(all, declarers).all)).to.equal('-@all +@read +get -flushall');
-    expect(settled(machines.state, machines.declarations)).to.equal(undefined);
+    expect(commandsIn(loaded({ all, configured }, file, 9).all)).to.equal('-@all +@read +get -flushall');
   });
 });

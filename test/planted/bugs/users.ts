@@ -1,7 +1,9 @@
 /** The users of configurations without one of their rules. */
 import type { Bug } from '../bug.ts';
 
-const file = 'src/coordination/settings/declarers.ts';
+const file = 'src/coordination/settings/declared-users.ts';
+const FILES = 'src/coordination/settings/machine-files.ts';
+const SIMULATION = 'test/simulation/users/trial.test.ts';
 const test = 'test/coordination/settings/declared-users.test.ts';
 
 export const users: readonly Bug[] = [
@@ -17,14 +19,56 @@ export const users: readonly Bug[] = [
     rule: 'S4',
     leavesOut: 'While the machine with the password is down, the others open the cluster.',
     test,
-    edits: [{ file, find: 'Math.max(0, listed - present.length)', replace: '0' }],
+    edits: [{ file: FILES, find: 'Math.max(0, listed - present.length)', replace: '0' }],
   },
   {
     name: 'one-restart-undoes-a-change',
     rule: 'S5',
     leavesOut: 'The restart of one machine brings back a password that was changed at run time.',
     test,
-    edits: [{ file, find: 'knownStartOf(before, one)?.isOverridden === true', replace: 'false' }],
+    edits: [
+      {
+        file,
+        find: 'machines.some((one) => one.predatesCommand)',
+        replace: 'machines.every((one) => one.predatesCommand)',
+      },
+    ],
+  },
+  {
+    name: 'joining-file-is-an-edit',
+    rule: 'S4',
+    leavesOut: 'A machine that joins late with an old file brings a revoked password back.',
+    test: SIMULATION,
+    edits: [
+      {
+        file,
+        find: 'counts ? afterEdit(before, edit, version) : before',
+        replace: 'afterEdit(before, edit, version)',
+      },
+    ],
+  },
+  {
+    name: 'edit-of-users-counts-at-each-machine',
+    rule: 'S4',
+    leavesOut:
+      'The last machine that starts with an edit of all files brings back a password that was revoked since.',
+    test,
+    edits: [{ file, find: '[...lacks, ...(one.unsure', replace: '[...(one.unsure' }],
+  },
+  {
+    name: 'rewritten-users-are-an-edit',
+    rule: 'S4',
+    leavesOut:
+      'What a machine has written into its own file counts as an edit, although it was revoked since.',
+    test: SIMULATION,
+    edits: [{ file, find: 'write?.users ?? fileOf(', replace: 'fileOf(' }],
+  },
+  {
+    name: 'outdated-declaration-is-an-edit',
+    rule: 'S4',
+    leavesOut: "A new leader takes what it heard from a machine's earlier run for an edit.",
+    test,
+    edits: [{ file: FILES, find: 'Number(one.start) > Number(known.start)', replace: 'true' }],
   },
   {
     name: 'greeting-has-no-names',

@@ -52,9 +52,11 @@ describe('the files with passwords and users', () => {
         return Promise.resolve(undefined);
       },
       users: () => usersFrom([APP, DEFAULT]),
+      version: () => 1,
       declarer: {
-        declared: undefined,
-        declare: ({ users }) => users && declare(users),
+        declared: () => undefined,
+        note: (step) =>
+          Promise.resolve(void (step.kind !== 'failed' && step.kind !== 'writing' && declare(step.users))),
         askToReread: () => Promise.resolve(new Map()),
       },
     });

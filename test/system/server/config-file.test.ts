@@ -40,7 +40,7 @@ describe('the redis.conf of a machine', () => {
     settings.passwords.note('new');
     steps = [];
     const noteRewrite = (step: RewriteStep) => Promise.resolve(void steps.push([step, text()]));
-    const coordination = { adoptUsers: () => undefined, noteRewrite };
+    const coordination = { noteUsers: () => Promise.resolve(), noteRewrite };
     const deps = { setup: outcome.setup, home, settings, accounts, coordination, log: LOG };
     return { conf: new RedisConf(outcome.file, deps), settings };
   }

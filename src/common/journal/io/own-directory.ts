@@ -10,6 +10,7 @@ import { newStoreKey } from '../../io/store-key.ts';
 import type { SettledOptions } from '../../maxmemory.ts';
 import type { OrderedStore } from '../../store/ordered-store.ts';
 import { seal, unseal } from '../../store/sealed.ts';
+import type { UsersNotes } from '../../users-notes.ts';
 import { wallNow } from '../../io/clock.ts';
 import { DIRECTORY_KEY } from '../voter.ts';
 
@@ -24,6 +25,7 @@ export interface KeptOptions {
   readonly settled?: SettledOptions | undefined;
   /** Set while CONFIG REWRITE replaces the config file. These options supersede `settled` if the file was replaced. */
   readonly writing?: SettledOptions | undefined;
+  readonly usersNotes?: UsersNotes | undefined;
 }
 
 export interface OwnDirectory extends KeptOptions {

@@ -1,18 +1,20 @@
 /** Collects the users declared in the config files of this server and of the connected servers (S4). */
 import { createHash } from 'node:crypto';
 
-import type { DeclaredUsers, FromServer } from '../../../common/message/servers.ts';
-import type { Declaration, Declarations } from '../declarers.ts';
+import type { DeclaredUsers } from '../../../common/message/servers.ts';
+import type { Declaration, Declarations } from '../machine-files.ts';
+import type { Told } from '../own-file.ts';
 import type { LinkId } from '../../state.ts';
 
 type Server = Pick<Declaration, 'store' | 'name' | 'start'>;
 
-export type Told = Omit<FromServer & { readonly kind: 'declares' }, 'kind'>;
-
-const declarationOf = (server: Server, { users, isAdopted }: Told): Declaration => ({
+const declarationOf = (server: Server, { users, serial, written, unsure, isAdopted }: Told): Declaration => ({
   ...server,
   declared: users,
   digest: users && digestOf(users),
+  serial,
+  written,
+  unsure,
   isAdopted,
 });
 
@@ -29,13 +31,14 @@ export class HeardDeclarations {
   readonly #connected = new Map<LinkId, Server>();
   readonly #heard = new Map<LinkId, Declaration>();
 
-  constructor(own: Server, declared: DeclaredUsers | undefined, listed: number) {
-    this.#own = declarationOf(own, { users: declared });
+  constructor(own: Server, told: Told, listed: number) {
+    this.#own = declarationOf(own, told);
     this.#listed = listed;
   }
 
   get own(): Told {
-    return { users: this.#own.declared, isAdopted: this.#own.isAdopted };
+    const { declared, serial, written, unsure, isAdopted } = this.#own;
+    return { users: declared, serial, written, unsure, isAdopted };
   }
 
   /**

@@ -4,26 +4,26 @@
  *
  *     at the start, or a new password in the file ─► declared to the leader (`settings/declared-users.ts`)
  *     ACL LOAD ─► all servers have the same file, and declare it ─► the leader applies the users
- *     the users file changes to match the current users ─► declared, so that no mismatch is reported
+ *     ACL SAVE, or the users file changes to match the current users ─► declared as saved
  */
 import { existsSync, readFileSync, renameSync, watchFile, writeFileSync } from 'node:fs';
 
 import { changedUsers, type UsersChange, type UsersRequest } from '../../../redis/users/change.ts';
-import { declaredLinesOf } from '../../../redis/users/declared-lines.ts';
+import { declaredLinesOf, fullLinesOf } from '../../../redis/users/declared-lines.ts';
 import { Mistake } from '../../../redis/users/rules.ts';
-import { DEFAULT_USER, shownLine } from '../../../redis/users/user.ts';
-import { isOpen, linesOf, type Users, usersIn } from '../../../redis/users/users.ts';
+import { DEFAULT_USER } from '../../../redis/users/user.ts';
+import { fileTextOf, isOpen, linesOf, type Users, usersIn } from '../../../redis/users/users.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { passwords } from '../../../redis/users/io/passwords.ts';
 import { isUtf8, linesIn, NOT_UTF8, plainBytes } from '../../../common/io/plain-text.ts';
 import { secretLinesOf } from '../../../common/io/secret-lines.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
-import type { DeclaredUsers } from '../../../common/message/servers.ts';
+import type { DeclaredLines, DeclaredUsers } from '../../../common/message/servers.ts';
 import type { Refusal } from '../../membership/order.ts';
-import { digestOf, type Told } from './declarations.ts';
-import { areSameUsers, fullTextOf } from '../declared-users.ts';
-import { usersBy } from '../merged-users.ts';
+import { digestOf } from './declarations.ts';
+import { isInForce } from '../merged-users.ts';
+import type { UsersStep } from '../../../common/users-notes.ts';
 import type { Reply } from '../../../common/reply.ts';
 
 const LOOK_EVERY_MS = 1_000;
@@ -43,8 +43,9 @@ const differing = (servers: readonly string[]): string =>
   `the users file is different or invalid at ${servers.join(', ')}: give all servers the same file. Nothing was changed`;
 
 export interface Declarer {
-  readonly declared: DeclaredUsers | undefined;
-  declare(told: Told): void;
+  declared(): DeclaredUsers | undefined;
+  /** Follows a change of this server's file, and declares it. Resolves when the step is durable. */
+  note(step: UsersStep): Promise<void>;
   /** Asks the other servers to reread their users files. Returns their replies, keyed by server address. */
   askToReread(step: 'DIGEST' | 'DECLARE'): Promise<ReadonlyMap<string, Reply | undefined>>;
 }
@@ -55,6 +56,8 @@ interface UsersFilesDeps {
   /** Resolves when the change is in force everywhere, or with the reason why it is not. */
   readonly order: (change: UsersChange, by: string) => Promise<Refusal>;
   readonly users: () => Users;
+  /** The version of the settings record that the users are from. Undefined until one has arrived. */
+  readonly version: () => number | undefined;
 }
 
 interface Files extends Partial<
@@ -81,7 +84,7 @@ export function declaredUsersOf(files: Files): DeclaredUsers | undefined {
 /** The UTF-8 bytes of a text, one character per byte, as clients send them. */
 const bytesOf = (text: string): string => Buffer.from(text, 'utf8').toString('latin1');
 
-function changeOf(usersFile: string, { hasRequirepass = false, hasAllChannels }: Files): DeclaredUsers {
+function changeOf(usersFile: string, { hasRequirepass = false, hasAllChannels }: Files): DeclaredLines {
   const text = linesIn(readFileSync(usersFile)).join('\n');
   const read = (dropsIdleRules: boolean): Users => {
     const found = usersIn(text, bytesOf(usersFile), { hash: passwords.hash, hasAllChannels, dropsIdleRules });
@@ -112,12 +115,13 @@ function passwordOf(file: string): DeclaredUsers {
 /** A no-op change, used as a barrier: its reply confirms that every server has the current users. */
 const NO_CHANGE: UsersChange = { kind: 'set', name: DEFAULT_USER, words: [] };
 
-const isInForce = (declared: DeclaredUsers, users: Users): boolean =>
-  areSameUsers(usersBy(declared, users, []), users);
+const textOf = (declared: DeclaredUsers | undefined): string | undefined =>
+  declared?.kind === 'replace' ? fullLinesOf(declared).join('\n') : undefined;
 
 export class UsersFiles {
   readonly #files: Files;
   readonly #deps: UsersFilesDeps;
+  #saving = Promise.resolve();
   #parsed: { readonly bytes: Buffer; readonly users: DeclaredUsers } | undefined;
 
   constructor(files: Files, deps: UsersFilesDeps) {
@@ -139,12 +143,33 @@ export class UsersFiles {
     if (usersFile === undefined) return noFile;
     try {
       if (request.kind === 'load') return await this.#load(changeOf(usersFile, this.#files), by);
-      save(usersFile, this.#deps.users());
-      this.adoptIfInForce();
+      await this.#saveInTurn(usersFile);
       return undefined;
     } catch (error) {
       return `${messageOf(error)}. Nothing was changed`;
     }
+  }
+
+  /** Saves run one after the other, since the server keeps a note of only one unfinished write. */
+  #saveInTurn(file: string): Promise<void> {
+    const saved = this.#saving.then(() => this.#save(file));
+    // The caller reports a failure.
+    this.#saving = saved.catch(() => undefined);
+    return saved;
+  }
+
+  async #save(file: string): Promise<void> {
+    const { declarer, users, version } = this.#deps;
+    const all = users();
+    const write = { users: { kind: 'replace', lines: linesOf(all) } as const, savedAt: version() };
+    await declarer.note({ kind: 'writing', ...write });
+    try {
+      save(file, all);
+    } catch (error) {
+      await declarer.note({ kind: 'failed' });
+      throw error;
+    }
+    await declarer.note({ kind: 'written', ...write, users: this.#usersFileNow() ?? write.users });
   }
 
   async #load(users: DeclaredUsers, by: string): Promise<Refusal> {
@@ -156,9 +181,10 @@ export class UsersFiles {
     );
     if (others.length > 0) return differing(others.map(([server]) => server));
     // Refuse before declaring the file, since a declaration would take effect at the next start.
-    const isNew = digestOf(users) !== (declarer.declared && digestOf(declarer.declared));
+    const declared = declarer.declared();
+    const isNew = digestOf(users) !== (declared && digestOf(declared));
     if (isNew && digests.size + 1 < (this.#files.coordination?.length ?? 0)) return unreachable;
-    declarer.declare({ users, isAdopted: true });
+    await declarer.note({ kind: 'written', users });
     await declarer.askToReread('DECLARE');
     return order(users, by);
   }
@@ -166,7 +192,7 @@ export class UsersFiles {
   /** The hash of the users that this server's config files declare now. Empty if they declare no users. */
   get digest(): string {
     const hasFile = this.#files.usersFile !== undefined;
-    const users = hasFile ? this.#usersFileNow() : this.#deps.declarer.declared;
+    const users = hasFile ? this.#usersFileNow() : this.#deps.declarer.declared();
     if (users !== undefined) return digestOf(users);
     return hasFile ? 'invalid' : '';
   }
@@ -177,7 +203,7 @@ export class UsersFiles {
    */
   reread(): void {
     const users = this.#usersFileNow();
-    if (users !== undefined) this.#deps.declarer.declare({ users, isAdopted: true });
+    if (users !== undefined) void this.#deps.declarer.note({ kind: 'written', users });
   }
 
   /**
@@ -185,12 +211,11 @@ export class UsersFiles {
    * SAVE.
    */
   adoptIfInForce(): void {
-    const { declarer, users } = this.#deps;
+    const { declarer, users, version } = this.#deps;
     const found = this.#usersFileNow();
-    if (found === undefined || fullTextOf(found) === (declarer.declared && fullTextOf(declarer.declared)))
-      return;
-    if (fullTextOf(found) === linesOf(users()).join('\n'))
-      declarer.declare({ users: found, isAdopted: true });
+    if (found === undefined || textOf(found) === textOf(declarer.declared())) return;
+    if (textOf(found) === linesOf(users()).join('\n'))
+      void declarer.note({ kind: 'written', users: found, savedAt: version() });
   }
 
   /** The parsed users file. Undefined while it cannot be used; ACL LOAD and the next start say why. */
@@ -234,7 +259,7 @@ export class UsersFiles {
     try {
       this.#checkText(file);
       const declared = passwordOf(file);
-      declarer.declare({ users: declared });
+      await declarer.note({ kind: 'edited', users: declared });
       const refusal = await order(NO_CHANGE, 'the password file');
       if (refusal !== undefined) log.warn(`${file} has changed: ${refusal}`);
       else if (isInForce(declared, users()))
@@ -252,7 +277,7 @@ export class UsersFiles {
 /** Replaces the users file atomically. */
 function save(file: string, users: Users): void {
   const temporary = `${file}.new`;
-  writeFileSync(temporary, `${linesOf(users).map(shownLine).join('\n')}\n`, {
+  writeFileSync(temporary, fileTextOf(users), {
     encoding: 'latin1',
     mode: MODE,
   });

@@ -36,8 +36,11 @@ export interface ConfigFile {
   rewriteAfter(latest: Rewrite): Omit<Rewrite, 'recordVersion'>;
   /** Whether the file has been edited since the given rewrite. */
   isEditedAfter(rewrite: Rewrite): boolean;
-  /** Writes the values of `rewrite`, and the users and `maxmemory` of the cluster's record at `recordVersion`. */
-  write(rewrite: Rewrite, done: Done): void;
+  /**
+   * Writes the values of `rewrite`, and the users and `maxmemory` of the cluster's record at `recordVersion`. `isOwn`:
+   * a client of this machine has asked for it. Only that write saves the users, since a later one may find others (S4).
+   */
+  write(rewrite: Rewrite, done: Done, isOwn: boolean): void;
 }
 
 /** The maximum number of waiting rewrites; more get an error. A disk may hang while clients keep asking. */
@@ -137,7 +140,7 @@ export class Rewrites {
     this.#handled = rewrite.version;
     if (waiting.length === 0 && (!isNew || file.isEditedAfter(rewrite))) return false;
     this.#adopt(rewrite.values);
-    this.#write(file, rewrite, waiting);
+    this.#write(file, rewrite, waiting, false);
     return true;
   }
 
@@ -148,16 +151,20 @@ export class Rewrites {
       this.#handled = rewrite.version;
       this.#announce(rewrite);
     };
-    this.#write(file, rewrite, [share, ...this.#clients.splice(0)]);
+    this.#write(file, rewrite, [share, ...this.#clients.splice(0)], true);
   }
 
-  #write(file: ConfigFile, rewrite: Rewrite, waiting: readonly Done[]): void {
+  #write(file: ConfigFile, rewrite: Rewrite, waiting: readonly Done[], isOwn: boolean): void {
     this.#isWriting = true;
-    file.write({ ...rewrite, recordVersion: this.#recordVersion }, (failure) => {
-      for (const done of waiting) done(failure);
-      this.#isWriting = false;
-      this.#goOn();
-    });
+    file.write(
+      { ...rewrite, recordVersion: this.#recordVersion },
+      (failure) => {
+        for (const done of waiting) done(failure);
+        this.#isWriting = false;
+        this.#goOn();
+      },
+      isOwn,
+    );
   }
 
   #announce(rewrite: Rewrite): void {

@@ -12,7 +12,7 @@ import { wallNow } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { plainBytes, savedLike } from '../../../common/io/plain-text.ts';
 import { type Maxmemory, maxmemoryOf, type RewriteStep } from '../../../common/maxmemory.ts';
-import type { DeclaredUsers } from '../../../common/message/servers.ts';
+import type { UsersStep } from '../../../common/users-notes.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import {
   type ConfigFile,
@@ -24,7 +24,7 @@ import {
 import { normalFormsOf, OF_CLUSTER, type Settings } from '../../../redis/session/config/settings.ts';
 import type { Accounts } from '../../../redis/users/accounts.ts';
 import { followersOf } from '../../parts.ts';
-import { ABOUT_USERS, rewritten, userValuesOf, valuesIn } from '../rewriting.ts';
+import { rewritten, userValuesOf, valuesIn, writtenUsersOf } from '../rewriting.ts';
 import type { Setup } from '../setup.ts';
 import type { MainFile } from './command-line.ts';
 import { FILE_BYTES_MAX } from './files.ts';
@@ -37,11 +37,11 @@ interface RedisConfDeps {
   readonly settings: Settings;
   readonly accounts: Accounts;
   /**
-   * The local coordination server. It must be notified of rewrites, because it applies the config file's users and
-   * `maxmemory` to the cluster at each start (protocol, S4 and M8).
+   * The local coordination server. It must be notified of rewrites, or it would take the rewritten users and
+   * `maxmemory` for an operator's edit (protocol, S4 and M8).
    */
   readonly coordination: {
-    adoptUsers(users: DeclaredUsers): void;
+    noteUsers(step: UsersStep): Promise<void>;
     noteRewrite(step: RewriteStep): Promise<void>;
   };
   readonly log: Log;
@@ -80,16 +80,16 @@ export class RedisConf implements ConfigFile {
     return true;
   }
 
-  write(rewrite: Rewrite, done: Done): void {
-    void this.#write(rewrite).then(done);
+  write(rewrite: Rewrite, done: Done, isOwn = false): void {
+    void this.#write(rewrite, isOwn).then(done);
   }
 
-  async #write(rewrite: Rewrite): Promise<string | undefined> {
+  async #write(rewrite: Rewrite, isOwn: boolean): Promise<string | undefined> {
     const { log } = this.#deps;
     const values = this.#valuesOf(rewrite);
     const names = values.map(([name]) => name);
     try {
-      await this.#edit(values, rewrite.recordVersion);
+      await this.#edit(values, rewrite.recordVersion, isOwn);
       await keepText(this.#record, `${[rewrite.version, ...names].join(' ')}\n`);
       log.info(`CONFIG REWRITE: ${this.#file.path} is written`);
       return undefined;
@@ -126,7 +126,7 @@ export class RedisConf implements ConfigFile {
   }
 
   /** Updates the config file. Rejects with a user-facing message, which never contains a setting's value. */
-  async #edit(wanted: readonly Named[], writtenAt: number): Promise<void> {
+  async #edit(wanted: readonly Named[], writtenAt: number, isOwn: boolean): Promise<void> {
     const { settings, accounts, coordination } = this.#deps;
     const { path, bytes } = await contentOf(this.#file.path);
     const before = this.#file.setupWith(bytes);
@@ -141,11 +141,15 @@ export class RedisConf implements ConfigFile {
     const after = this.#file.setupWith(fresh);
     this.#check(after, 'complaints' in before ? before.complaints.length : 0, wanted);
     const settled = { options: this.#maxmemoryAtStart(after), writtenAt };
+    const written = 'complaints' in after ? undefined : writtenUsersOf(after, accounts);
+    const note = written && { users: written, savedAt: isOwn ? writtenAt : undefined };
     if (changed.length > 0) {
+      if (note !== undefined) await coordination.noteUsers({ kind: 'writing', ...note });
       await coordination.noteRewrite({ kind: 'writing', settled });
       await this.#replace(path, fresh);
-      if (!('complaints' in after)) this.#adopt(after, changed);
+      if (!('complaints' in after)) this.#setup = after;
     }
+    if (note !== undefined) await coordination.noteUsers({ kind: 'written', ...note });
     await coordination.noteRewrite({ kind: 'written', settled });
   }
 
@@ -183,17 +187,12 @@ export class RedisConf implements ConfigFile {
     try {
       await replaceFile(path, fresh);
     } catch (error) {
-      if (!(await contentOf(path)).bytes.equals(fresh))
+      if (!(await contentOf(path)).bytes.equals(fresh)) {
+        await this.#deps.coordination.noteUsers({ kind: 'failed' });
         await this.#deps.coordination.noteRewrite({ kind: 'failed' });
+      }
       throw error;
     }
-  }
-
-  #adopt(setup: Setup, changed: readonly Named[]): void {
-    this.#setup = setup;
-    const { usersChange } = setup.config;
-    const hasUsers = changed.some(([name]) => ABOUT_USERS.includes(name));
-    if (hasUsers && usersChange !== undefined) this.#deps.coordination.adoptUsers(usersChange);
   }
 }
 

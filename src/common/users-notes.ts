@@ -1,0 +1,21 @@
+/** How a server keeps track of the ACL users that it writes into its own config file (S4). */
+import type { DeclaredUsers, WrittenUsers } from './message/servers.ts';
+
+export interface UsersNote extends WrittenUsers {
+  readonly users: DeclaredUsers;
+}
+
+export interface UsersNotes {
+  readonly written?: UsersNote | undefined;
+  /**
+   * Set while the file is being replaced. After a crash, the note counts if the file has its users. Otherwise an operator
+   * may have edited the old file or the new one, so the passwords that the write `adds` count as no edit.
+   */
+  readonly writing?: { readonly note: UsersNote; readonly adds: readonly string[] } | undefined;
+}
+
+export type UsersStep =
+  | ({ readonly kind: 'writing' | 'written' } & Omit<UsersNote, 'id'>)
+  | { readonly kind: 'failed' }
+  /** An operator has changed a file that is watched. */
+  | { readonly kind: 'edited'; readonly users: DeclaredUsers };

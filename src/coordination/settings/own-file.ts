@@ -1,0 +1,68 @@
+/**
+ * What a server declares about its own users file or `redis.conf` (S4). What Piazza writes there is no edit by an
+ * operator. So the server stores a note before and after each write, and declares the last one, also after a crash.
+ */
+import type { DeclaredUsers, FromServer, WrittenUsers } from '../../common/message/servers.ts';
+import type { UsersNote, UsersNotes, UsersStep } from '../../common/users-notes.ts';
+import { usersOfFile } from './merged-users.ts';
+import { areAlike, loginsOf, passwordsOf } from './users-edit.ts';
+
+export type Told = Omit<FromServer & { readonly kind: 'declares' }, 'kind'>;
+
+const isOf = ({ users }: UsersNote, file: DeclaredUsers | undefined): boolean =>
+  file !== undefined && areAlike(usersOfFile(users), usersOfFile(file));
+
+export class OwnFile {
+  readonly #start: number;
+  #users: DeclaredUsers | undefined;
+  #notes: UsersNotes;
+  #serial = 0;
+
+  /** `start` rises with each start of the server. `notes` are those that its previous run has stored. */
+  constructor(users: DeclaredUsers | undefined, { writing, written }: UsersNotes, start: number) {
+    this.#users = users;
+    this.#start = start;
+    this.#notes =
+      writing !== undefined && isOf(writing.note, users) ? { written: writing.note } : { written, writing };
+  }
+
+  /** The notes to store. Those of the step `writing` must be durable before the file is replaced. */
+  get notes(): UsersNotes {
+    return this.#notes;
+  }
+
+  get told(): Told {
+    const told = { users: this.#users, serial: this.#serial, unsure: this.#notes.writing?.adds };
+    const note = this.#notes.written;
+    if (note === undefined) return told;
+    const isAdopted = isOf(note, this.#users);
+    const written: WrittenUsers = { ...note, users: isAdopted ? undefined : note.users };
+    return { ...told, written, isAdopted };
+  }
+
+  /** Follows a change of the file. Returns whether there is a new declaration. */
+  step(step: UsersStep): boolean {
+    const { written } = this.#notes;
+    if (step.kind === 'failed') this.#notes = { written };
+    if (step.kind === 'writing')
+      this.#notes = { written, writing: { note: this.#noteOf(step), adds: this.#addedBy(step.users) } };
+    if (step.kind === 'failed' || step.kind === 'writing') return false;
+    if (step.kind === 'written') this.#notes = { written: this.#noteOf(step) };
+    this.#users = step.users;
+    this.#serial += 1;
+    return true;
+  }
+
+  #addedBy(users: DeclaredUsers): readonly string[] {
+    const had = loginsOf(usersOfFile(this.#users));
+    const written = usersOfFile(users);
+    return passwordsOf(written, [...written.keys()]).filter((login) => !had.has(login));
+  }
+
+  /** A write that repeats the previous one keeps its `savedAt`, which the leader may not have heard yet. */
+  #noteOf({ users, savedAt }: Omit<UsersNote, 'id'>): UsersNote {
+    const { written } = this.#notes;
+    const earlier = written !== undefined && isOf(written, users) ? written.savedAt : undefined;
+    return { id: Math.max(this.#start, (written?.id ?? 0) + 1), users, savedAt: savedAt ?? earlier };
+  }
+}

@@ -1,0 +1,157 @@
+/**
+ * The invariant of the simulation of users: a password works only if an operator's last word allows it. This account
+ * knows what operators did, and when the leader could know of it, but nothing of the leader's record.
+ *
+ * An operator's words are commands, edits and saves. A password that a command has revoked returns only as the manual
+ * says: from the configuration, once every machine has restarted or been edited.
+ */
+import type { Users } from '../../../src/redis/users/users.ts';
+import { passwordsIn } from './files.ts';
+
+/** What happened to a machine's file. `at` is the simulated time. */
+export type Word =
+  | {
+      readonly kind: 'edit';
+      readonly at: number;
+      readonly added: readonly string[];
+      readonly removed: readonly string[];
+    }
+  /** `at` is when the saved users were in force. */
+  | { readonly kind: 'save'; readonly at: number; readonly passwords: readonly string[] };
+
+/** The truth behind a declaration. */
+export interface Truth {
+  /** Rises with each declaration of any machine. */
+  readonly number: number;
+  readonly directory: number;
+  readonly start: number;
+  readonly passwords: readonly string[];
+  /** Everything that the machine has read or saved so far. */
+  readonly words: readonly Word[];
+}
+
+export class LastWord {
+  /** The passwords that may work now, and those that may work once the changes by commands have ended. */
+  #allowed = new Set<string>();
+  #saved = new Set<string>();
+  /** The passwords of the last command, which must work until the machines have restarted or an edit is read. */
+  #promised: readonly string[] = [];
+  /** When each password was revoked. Infinity if an edit has brought it, and nothing has revoked it. */
+  readonly #revokedAt = new Map<string, number>();
+  /** The passwords that an edit has removed from some file. */
+  readonly #removed = new Set<string>();
+  readonly #machines = new Map<number, Truth>();
+  readonly #heardWords = new Set<Word>();
+  /** The machines that have been neither restarted nor edited since the last command. */
+  #unchanged = new Set<number>();
+  /** When the leader last heard of an edit, or the time of the last save. A save of earlier users may be void. */
+  #newsAt = 0;
+
+  readonly #isLasting: (password: string) => boolean;
+
+  /** `isLasting`: whether the password is that of a user of ACL SETUSER that may outlive a restart of all machines. */
+  constructor(isLasting: (password: string) => boolean) {
+    this.#isLasting = isLasting;
+  }
+
+  command(before: Users, after: Users, now: number): void {
+    const [had, has] = [passwordsIn(before), passwordsIn(after)];
+    for (const password of had) if (!has.includes(password)) this.#revoke(password, now);
+    this.#promised = has.filter((password) => !had.includes(password));
+    for (const password of this.#promised) this.#allowed.add(password);
+    this.#unchanged = new Set(this.#machines.keys());
+  }
+
+  /** The leader has these declarations, by machine. `users` are in force afterwards. */
+  heard(truths: ReadonlyMap<number, Truth>, users: Users, now: number): void {
+    const isFounding = this.#machines.size === 0;
+    const news = [...truths].filter(([at, { number }]) => number > (this.#machines.get(at)?.number ?? 0));
+    for (const [at, truth] of news) this.#hear(at, truth, now);
+    if (news.length === 0) return;
+    const files = [...this.#machines.values()].map(({ passwords }) => passwords);
+    if (isFounding) this.#saved = new Set(files.flat());
+    else if (new Set(files.map((file) => file.toSorted().join())).size === 1) this.#save(files.flat(), now);
+    this.#endRotations(files.flat(), users, now);
+    if (this.#unchanged.size > 0) return;
+    for (const password of this.#allowed)
+      if (!this.#saved.has(password) && !this.#isLasting(password)) this.#revoke(password, now);
+    [this.#allowed, this.#promised] = [new Set([...this.#allowed, ...this.#saved]), []];
+  }
+
+  /** What is wrong with the users in force, if anything. */
+  complaintAbout(users: Users): string | undefined {
+    if (this.#machines.size === 0) return undefined;
+    const valid = passwordsIn(users);
+    const revoked = valid.find((password) => !this.#allowed.has(password));
+    if (revoked !== undefined) return `${revoked} works, but only ${[...this.#allowed].join(', ')} may`;
+    if (users.get('default')?.passwords.length === 0) return 'the user default has no password';
+    const lost = this.#promised.find((password) => !valid.includes(password));
+    return lost === undefined ? undefined : `${lost} was set by the last command, and does not work`;
+  }
+
+  #hear(at: number, truth: Truth, now: number): void {
+    const known = this.#machines.get(at);
+    const words = truth.words.filter((word) => !this.#heardWords.has(word));
+    for (const word of words) {
+      this.#heardWords.add(word);
+      if (word.kind === 'save') this.#hearSave(word, now);
+      else if (known?.directory === truth.directory)
+        this.#hearEdit(
+          { ...word, removed: word.removed.filter((one) => known.passwords.includes(one)) },
+          truth,
+          now,
+        );
+    }
+    if (known?.start !== truth.start) this.#unchanged.delete(at);
+    this.#machines.set(at, truth);
+  }
+
+  #hearSave({ at, passwords }: Word & { readonly kind: 'save' }, now: number): void {
+    this.#save(at > this.#newsAt ? passwords : [...this.#saved, ...passwords], now);
+    this.#newsAt = Math.max(this.#newsAt, at);
+  }
+
+  #save(passwords: readonly string[], now: number): void {
+    for (const password of this.#saved) if (!passwords.includes(password)) this.#noteRevoked(password, now);
+    for (const password of passwords) this.#removed.delete(password);
+    this.#saved = new Set(passwords);
+  }
+
+  /** The same edit in a second file is no new word, unless it was made after its password was revoked. */
+  #hearEdit(
+    { at, added, removed }: Word & { readonly kind: 'edit' },
+    { passwords }: Truth,
+    now: number,
+  ): void {
+    this.#promised = [];
+    this.#newsAt = now;
+    for (const password of removed) if (!passwords.includes(password)) this.#removed.add(password);
+    for (const password of added) {
+      const isNew = !this.#revokedAt.has(password) || at > (this.#revokedAt.get(password) ?? 0);
+      if (!isNew || !passwords.includes(password)) continue;
+      this.#allowed.add(password);
+      this.#saved.add(password);
+      this.#removed.delete(password);
+      this.#revokedAt.set(password, Infinity);
+    }
+  }
+
+  /** A password that edits have removed from all files is revoked, unless its user has no other. */
+  #endRotations(inFiles: readonly string[], users: Users, now: number): void {
+    for (const password of this.#removed) {
+      if (inFiles.includes(password)) continue;
+      this.#removed.delete(password);
+      const isLast = [...users].some((user) => passwordsIn(new Map([user])).join() === password);
+      if (!isLast && this.#revokedAt.get(password) === Infinity) this.#revoke(password, now);
+    }
+  }
+
+  #revoke(password: string, now: number): void {
+    this.#allowed.delete(password);
+    this.#noteRevoked(password, now);
+  }
+
+  #noteRevoked(password: string, now: number): void {
+    this.#revokedAt.set(password, Math.min(now, this.#revokedAt.get(password) ?? now));
+  }
+}

@@ -1,0 +1,77 @@
+/** The production code that the simulation of users runs, wired as a server wires it. */
+import { storeId } from '../../../src/common/ids.ts';
+import type { DeclaredUsers } from '../../../src/common/message/servers.ts';
+import type { UsersNotes, UsersStep } from '../../../src/common/users-notes.ts';
+import type { UsersRecord } from '../../../src/coordination/journal.ts';
+import { afterCommand, settled } from '../../../src/coordination/settings/declared-users.ts';
+import { configuredIn, storedFormOf } from '../../../src/coordination/settings/earlier-declarers.ts';
+import { digestOf } from '../../../src/coordination/settings/io/declarations.ts';
+import type { Declaration } from '../../../src/coordination/settings/machine-files.ts';
+import { OwnFile } from '../../../src/coordination/settings/own-file.ts';
+import { linesOf, type Users, usersFrom } from '../../../src/redis/users/users.ts';
+
+export { writtenUsersOf } from '../../../src/server/config/rewriting.ts';
+export { fileTextOf } from '../../../src/redis/users/users.ts';
+export type { Declaration };
+
+/** The settings record of the metadata log. It is read anew for each change, as by a new leader. */
+export class Log {
+  readonly #level: number;
+  #record: UsersRecord = { version: 0, lines: [] };
+  users: Users = usersFrom([]);
+
+  constructor(level: number) {
+    this.#level = level;
+  }
+
+  get version(): number {
+    return this.#record.version;
+  }
+
+  hear(present: readonly Declaration[], listed: number): void {
+    const before = { all: this.users, configured: configuredIn(this.#record) };
+    const next = settled(before, { present, listed }, this.version + 1);
+    if (next !== undefined) this.#write(next.all, storedFormOf(next.configured, this.#level));
+  }
+
+  command(all: Users): void {
+    this.#write(
+      all,
+      storedFormOf(afterCommand({ all, configured: configuredIn(this.#record) }), this.#level),
+    );
+  }
+
+  #write(all: Users, files: Partial<UsersRecord>): void {
+    this.#record = JSON.parse(JSON.stringify({ version: this.version + 1, lines: linesOf(all), ...files }));
+    this.users = usersFrom(this.#record.lines, all);
+  }
+}
+
+export interface Directory {
+  readonly number: number;
+  notes?: UsersNotes;
+}
+
+/** One run of a coordination server. */
+export class Declarer {
+  readonly #file: OwnFile;
+  readonly #directory: Directory;
+  readonly #server: Pick<Declaration, 'store' | 'name' | 'start'>;
+
+  constructor(name: string, directory: Directory, start: number, users: DeclaredUsers | undefined) {
+    this.#directory = directory;
+    this.#server = { store: storeId(`${directory.number}`.padStart(32, '0')), name, start: `${start}` };
+    this.#file = new OwnFile(users, directory.notes ?? {}, start);
+    directory.notes = this.#file.notes;
+  }
+
+  get declaration(): Declaration {
+    const { users, ...told } = this.#file.told;
+    return { ...this.#server, ...told, declared: users, digest: users && digestOf(users) };
+  }
+
+  note(step: UsersStep): void {
+    this.#file.step(step);
+    this.#directory.notes = this.#file.notes;
+  }
+}
