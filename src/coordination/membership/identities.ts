@@ -5,6 +5,7 @@ import { after } from '../../common/time.ts';
 import { isSymmetric, type SlaveRecord } from '../../common/view.ts';
 import { signsOf } from '../health/signs.ts';
 import { isAlive, settingsOf, type State } from '../state.ts';
+import { rivalSince } from './newcomers.ts';
 
 export interface Refusal {
   readonly why: string;
@@ -53,20 +54,19 @@ function refusalOfBoot(known: SlaveRecord, { boot, registeredForMs = 0 }: Regist
 }
 
 /**
- * A known store that restarts at another address has either moved or been cloned. It is refused as a clone if the
- * earlier process still sends heartbeats one failure timeout later.
+ * A known store that restarts at another address has either moved or been cloned. It waits until the earlier process is
+ * declared dead, and is refused as a clone if that process still sends heartbeats one failure timeout later.
  */
 function refusalOfClone(
   state: State,
   known: SlaveRecord,
   { boot, host, port }: Registration,
 ): Refusal | undefined {
-  const session = state.sessions.get(known.id);
   const isElsewhere = boot.nonce !== known.boot.nonce && (host !== known.host || port !== known.port);
-  if (!isElsewhere || session?.link === undefined) return undefined;
+  if (!isElsewhere || !mayStillRun(state, known)) return undefined;
   const where = `${known.host}:${known.port}`;
-  if (session.rival?.nonce !== boot.nonce) session.rival = { nonce: boot.nonce, since: state.now };
-  if (signsOf(state.sicknesses, known).beatAt < after(session.rival.since, settingsOf(state).windowMs))
+  const since = rivalSince(state.newcomers, known.id, boot.nonce, state.now);
+  if (signsOf(state.sicknesses, known).beatAt < after(since, settingsOf(state).windowMs))
     return {
       why:
         `its store may still be in use at ${where}. If its directory is a copy, start it with an empty one. ` +
@@ -76,6 +76,13 @@ function refusalOfClone(
   const why = `its directory is a copy of the one in use at ${where}: choose an empty directory with --dir`;
   return { why, isFinal: true, isStale: true, cause: 'clone' };
 }
+
+/**
+ * A missing link proves nothing, since a new leader has no links yet. But the only slave of a `piazza-server` runs in
+ * its leader's process, and so has ended with the last leader.
+ */
+const mayStillRun = (state: State, { id }: SlaveRecord): boolean =>
+  state.grace.policy.hasOneSlave === true ? state.sessions.get(id)?.link !== undefined : isAlive(state, id);
 
 function refusalOfStranger(
   state: State,

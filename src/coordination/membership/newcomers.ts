@@ -37,6 +37,8 @@ export interface Newcomers {
   readonly told: Map<SlaveId, string>;
   /** Known slaves that have tried to register from another slave's address. */
   readonly movers: Set<SlaveId>;
+  /** For a known slave, the last process that has claimed its store from another address, and since when (I2). */
+  readonly rivals: Map<SlaveId, { readonly nonce: string; readonly since: Instant }>;
 }
 
 export const noNewcomers = (): Newcomers => ({
@@ -44,6 +46,7 @@ export const noNewcomers = (): Newcomers => ({
   unheard: new Map(),
   told: new Map(),
   movers: new Set(),
+  rivals: new Map(),
 });
 
 /**
@@ -110,6 +113,14 @@ export function isNews({ told }: Newcomers, slave: SlaveId, why: string): boolea
   if (told.get(slave) === why) return false;
   keep(told, slave, why);
   return true;
+}
+
+/** Records that a process claims a known slave's store from another address. Returns since when it does. */
+export function rivalSince({ rivals }: Newcomers, slave: SlaveId, nonce: string, now: Instant): Instant {
+  const known = rivals.get(slave);
+  if (known?.nonce === nonce) return known.since;
+  keep(rivals, slave, { nonce, since: now });
+  return now;
 }
 
 function keep<Value>(kept: Map<SlaveId, Value>, slave: SlaveId, value: Value): void {

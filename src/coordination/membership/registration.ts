@@ -390,7 +390,6 @@ function open(state: State, link: LinkId, message: Registration, isStart: boolea
     damaged: before?.nonce === boot.nonce ? before.damaged : undefined,
     heardAt: state.now,
     rebootedAt: rebootOf(state, message, isStart),
-    rival: undefined,
     isWelcome: false,
   };
   state.sessions.set(slave, session);

@@ -21,6 +21,7 @@ function known(): CoordinatorBench {
   return bench;
 }
 
+const CLONE = { host: 'other', boot: { count: 4, nonce: 'clone' } };
 const STRANGER = { store: storeOf('z'), clusterId: undefined, boot: { count: 1, nonce: 'z.1' } };
 
 describe('a slave that registers', () => {
@@ -145,11 +146,37 @@ describe('a start of a slave (I2)', () => {
 
   it('that is later, at another address while the earlier one is connected, is told what to do', () => {
     const bench = known();
-    bench.register('a', { host: 'other', boot: { count: 4, nonce: 'clone' } });
+    bench.register('a', CLONE);
     expect(refused(bench, 'a')).to.include({ isFinal: false });
     expect(refused(bench, 'a')?.why).to.match(
       /in use at host:7000\. If its directory is a copy, start it with an empty one\. If it was moved, it joins/,
     );
+  });
+
+  it('that is later, at another address, does not displace an earlier one that has yet to find a new leader', () => {
+    const bench = known().restart();
+    bench.register('a', CLONE);
+    expect(refused(bench, 'a')).to.include({ isFinal: false });
+    bench.register('a', { boot: { count: 3, nonce: 'a.3' } });
+    bench.persist();
+    expect(bench.sent('a', 'registered')).to.have.length(1);
+  });
+
+  it('that is later, at another address, is admitted once the earlier one has been silent for the failure timeout', () => {
+    const bench = known().restart();
+    bench.register('a', CLONE);
+    bench.wait(3 * SETTINGS.windowMs);
+    bench.register('a', CLONE);
+    bench.persist();
+    expect(bench.journal.slaves[0]?.host).to.equal('other');
+  });
+
+  it('that is later, at another address, need not wait if it is the one slave of its server', () => {
+    const policy = { rejoinGraceMs: 0, handBackGraceMs: 0, hasOneSlave: true };
+    const bench = new CoordinatorBench({ disk: known().disk, policy });
+    bench.register('a', CLONE);
+    bench.persist();
+    expect(bench.journal.slaves[0]?.host).to.equal('other');
   });
 
   it('that the journal has passed is an old copy that was put back', () => {

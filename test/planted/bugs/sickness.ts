@@ -279,4 +279,17 @@ export const sickness: readonly Bug[] = [
       },
     ],
   },
+  {
+    name: 'copy-outruns-original',
+    rule: 'I2',
+    leavesOut: 'A new leader admits a copy of a directory that registers before the slave that uses it.',
+    test: 'test/coordination/membership/registration.test.ts',
+    edits: [
+      {
+        file: 'src/coordination/membership/identities.ts',
+        find: 'state.grace.policy.hasOneSlave === true',
+        replace: 'true',
+      },
+    ],
+  },
 ];
