@@ -16,6 +16,8 @@ export interface IndexReport {
   /** The progress of building the index, from 0 to 1. */
   readonly progress: number;
   readonly state: IndexState;
+  /** Set if the state is `failed` because the slave has crashed while indexing one of the documents (B6). */
+  readonly isQuarantined?: boolean | undefined;
   /** How often a document could not be indexed. */
   readonly failures: number;
   /** The last indexing error, without the document's key. */

@@ -19,7 +19,6 @@ import { onDiverged } from './digests.ts';
 import { withElections } from './elected.ts';
 import { onConfirmed } from './serving/authority.ts';
 import { noteMinCopies } from './serving/replicas-to-write.ts';
-import { quarantine } from './serving/evaluation.ts';
 import { onDropGrow, onGrow, tellGrown } from './migration/sender.ts';
 import { fence } from './replication/hard-state.ts';
 import { protocols } from './replication/protocols.ts';
@@ -52,12 +51,13 @@ const hearing: Hearing = {
   },
   wish: (state, { partitions }) => onMembersRequests(state, partitions),
   confirmed: (state, { askedAt, partitions }) => onConfirmed(state, askedAt, partitions),
-  busy({ host }, { slaves }) {
+  busy({ host, quarantine }, { slaves, suspects = [] }) {
     for (const slave of slaves) host.busy.note(slave, host.now);
+    quarantine.hear(suspects.filter(({ slave }) => slave !== host.self.slave));
   },
   quarantine(state, { slave, command }) {
     state.host.busy.forget(slave);
-    quarantine(state, command);
+    state.quarantine.refuse(command);
   },
 
   // An operator's veto makes this slave vote no on two-phase writes. It is confirmed as soon as it is in force.
@@ -68,6 +68,7 @@ const hearing: Hearing = {
   users(state, { version, lines, libraries, dump, move, maxmemory = NO_MAXMEMORY }) {
     const { scripts } = state.config;
     state.usersVersion = version;
+    state.quarantine.isLoading = isLoading(dump);
     state.move = isUnderWay(move) ? move : undefined;
     // Nothing is evicted while loading a dump, as in Redis. Nor during a live migration (a move), just as a Redis
     // replica does not evict.
@@ -183,6 +184,9 @@ function tellWhatIs(state: State): void {
   const { out } = state.host;
   if (state.usersVersion !== undefined) out.tell({ kind: 'users-heard', version: state.usersVersion });
   if (state.stopRequest !== undefined) out.tell({ kind: state.stopRequest });
+  const { untold } = state.quarantine;
+  if (untold !== undefined) out.tell({ kind: 'fatal-command', command: untold });
+  state.quarantine.untold = undefined;
   const open = replicasOf(state).filter(isOpen);
   if (state.host.protocol.elections !== undefined) {
     for (const { partition, configuration } of open) out.elected.push({ partition, configuration });

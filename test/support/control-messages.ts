@@ -105,6 +105,7 @@ export const fromSlaves: fc.Arbitrary<FromSlave> = fc.oneof(
   fc.record({ ...kind('cross-slot'), command: phrases, client: phrases }),
   fc.record(kind('hand-over')),
   fc.record(kind('format-stored')),
+  fc.record({ ...kind('fatal-command'), command: fc.nat() }),
   fc.record(kind('step-down')),
   fc.record(kind('leaving')),
   fc.record({
@@ -177,6 +178,11 @@ export const toSlaves: fc.Arbitrary<ToSlave> = fc.oneof(
   fc.record({ ...kind('store-format'), format: safe }),
   fc.record({ ...kind('clock'), wallMs: fc.integer() }),
   fc.record({ ...kind('busy'), slaves: fc.array(slaves, { maxLength: 5 }) }),
+  fc.record({
+    ...kind('busy'),
+    slaves: fc.array(slaves, { maxLength: 5 }),
+    suspects: fc.array(fc.record({ slave: slaves, command: fc.nat() }), { maxLength: 5 }),
+  }),
   fc.record({ ...kind('quarantine'), slave: slaves, command: fc.nat() }),
   fc.record({ ...kind('functions-done'), number: safe, refusal: phrases }),
 );

@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { FATAL_WORK_ENV } from '../support/processes/supervised.ts';
 
 const MISTAKES = 'Math.sinh = () => { throw new TypeError("planted"); }; Math.cosh = () => { for (;;); };';
 
@@ -40,5 +41,31 @@ describe('a command', () => {
       expect(await errorOf('math.cosh(1)'), cluster.story).to.contain('refused for a minute');
     expect(await redis.get('k')).to.equal('before');
     expect(deaths()).to.have.length(1);
+  });
+});
+
+describe('a command that fills the heap of a slave in a ring', () => {
+  let cluster: ClusterProcesses;
+  let redis: Redis;
+
+  before(async () => {
+    cluster = await ClusterProcesses.start({ slaves: 3, slaveEnv: FATAL_WORK_ENV });
+    redis = new Redis({ host: HOST, port: cluster.ports.port });
+  });
+
+  after(async () => {
+    redis.disconnect();
+    await cluster.end();
+  });
+
+  it('is refused by the next owner, and by that slave when it is back', async () => {
+    const send = (): Promise<string> => redis.eval('return math.cosh(1)', 1, 'k').then(String, String);
+    const { owner } = await cluster.where('k');
+    expect(await send(), cluster.story).to.contain('refused for a minute');
+    await cluster.slave(owner.id).ended;
+    await cluster.startAll();
+    expect(cluster.slave(owner.id).tail).to.contain('has crashed while it ran a command');
+    expect(await send()).to.contain('refused for a minute');
+    expect(cluster.ids.filter((id) => cluster.slave(id).isOver)).to.deep.equal([]);
   });
 });

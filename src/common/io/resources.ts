@@ -77,7 +77,7 @@ let lastAnonymousBytes: number | undefined;
  * The memory that counts against the limit. Resident memory also includes the store's mapped pages, which Linux drops
  * when it needs room.
  */
-function anonymousBytes(): number {
+export function anonymousBytes(): number {
   try {
     const [, kibibytes] = /^RssAnon:\s*(\d+) kB$/m.exec(readFileSync('/proc/self/status', 'latin1')) ?? [];
     if (kibibytes !== undefined) lastAnonymousBytes = Number(kibibytes) * 1_024;

@@ -315,6 +315,7 @@ const fromSlave = union<FromSlave>({
   },
   vetoing: { isOn: flag },
   'format-stored': {},
+  'fatal-command': { command: count },
   'users-heard': { version: count },
   'login-refused': { who: phrase },
   'cross-slot': { command: phrase, client: phrase },
@@ -389,7 +390,7 @@ const toSlave = union<ToSlave>({
   diverged: { partition },
   rebuild: {},
   buried: {},
-  busy: { slaves: perSlave(slave) },
+  busy: { slaves: perSlave(slave), suspects: optional(perSlave(record({ slave, command: count }))) },
   quarantine: { slave, command: count },
   'functions-done': { number: count, refusal: optional(text(WORD_MAX)) },
 });

@@ -66,5 +66,6 @@ export const TYPES = {
   'store-format': FROM_SERVER,
   'format-stored': TO_SERVER,
   clock: FROM_SERVER,
+  'fatal-command': TO_SERVER,
 } as const satisfies Record<FromSlave['kind'] | FromServer['kind'], typeof TO_SERVER> &
   Record<ToSlave['kind'] | ToServer['kind'], typeof FROM_SERVER>;

@@ -58,6 +58,12 @@ export interface DamageReport {
   readonly why: string;
 }
 
+/** The fingerprint of a command that a slave may be about to die of (B4). */
+export interface Suspect {
+  readonly slave: SlaveId;
+  readonly command: number;
+}
+
 export interface Registration {
   readonly kind: 'register';
   /** Undefined if the store has never belonged to a cluster. */
@@ -267,6 +273,8 @@ export type FromSlave =
   | { readonly kind: 'users-heard'; readonly version: number }
   /** The answer to `store-format`: the format is durable. */
   | { readonly kind: 'format-stored' }
+  /** The slave's last process has died of the command with this fingerprint (B4). */
+  | { readonly kind: 'fatal-command'; readonly command: number }
   /** The slave is going to stop, and asks to hand over its partitions first. */
   | { readonly kind: 'hand-over' }
   /** The slave is about to stop temporarily, and asks to be removed from its partitions (F8). It keeps its data. */
@@ -361,8 +369,15 @@ export type ToSlave =
   | { readonly kind: 'drained' }
   /** No partition waits for the slave any more, so it may stop. */
   | { readonly kind: 'stepped-down' }
-  /** The listed slaves are alive, but will answer late (B2). The message is repeated as long as they are busy. */
-  | { readonly kind: 'busy'; readonly slaves: readonly SlaveId[] }
+  /**
+   * The listed slaves are alive, but will answer late (B2). The message is repeated as long as they are busy. Its
+   * `suspects` replace those of the last one.
+   */
+  | {
+      readonly kind: 'busy';
+      readonly slaves: readonly SlaveId[];
+      readonly suspects?: readonly Suspect[] | undefined;
+    }
   /**
    * The named slave crashed while running the command with this fingerprint. No other slave may run the command (B4).
    */

@@ -2,7 +2,7 @@
 import { INDEX_STATES, type IndexReport, type IndexState } from '../index-report.ts';
 import { quoted } from '../text/quoted.ts';
 import { hash32 } from '../util/hash.ts';
-import { list, number, oneOf, optional, record, text } from '../wire/shape.ts';
+import { flag, list, number, oneOf, optional, record, text } from '../wire/shape.ts';
 
 /**
  * The most indexes that are listed; the rest are only counted. Each listed index costs four metric series per slave.
@@ -35,6 +35,7 @@ export const indexSummary = record<IndexSummary>({
       bytes: amount,
       progress: number(0, 1),
       state: oneOf(...INDEX_STATES),
+      isQuarantined: optional(flag),
       failures: amount,
       lastFailure: optional(text(TEXT_LENGTH_MAX)),
     }),

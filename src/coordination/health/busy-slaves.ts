@@ -2,7 +2,9 @@
  * Handles slaves that report being busy with one long operation, and poison commands, which have killed a slave.
  *
  *     "busy" ─► all slaves and gateways are told, and wait for it (B2) ─► so do fences
- *     "this command hangs" ─► the slave dies ─► all slaves are told not to run that command (B4) ─► the failover
+ *     "this command may kill me" ─► all slaves are warned ─► the slave dies ─► they refuse that command (B4) ─► the failover
+ *
+ * The warning goes out at once, because this server may die with the slave, as in a `piazza-server`.
  *
  * A *fence* is the step of a failover that collects an answer from each replica of a partition. Whether a slave is
  * alive is decided in `heartbeat-tally.ts` alone.
@@ -16,14 +18,15 @@ import { answerTimeoutMsOf, say, sendTo, settingsOf, type State } from '../state
 /** Records whether a live slave's newest heartbeat says that the slave is busy, or names a command that hangs. */
 export function hearBusy(state: State, { slave, isBusy = false, suspect = 0 }: Heartbeat): void {
   const { busy } = state;
+  const isNewSuspect = suspect !== (busy.suspects.get(slave) ?? 0);
   if (suspect === 0) busy.suspects.delete(slave);
   else busy.suspects.set(slave, suspect);
   // A slave with a suspected poison command counts as busy too, so that the other replicas do not elect a new owner
   // before they know which command to refuse.
-  if (!isBusy && suspect === 0) return;
+  if (!isBusy && suspect === 0) return isNewSuspect ? tellBusy(state) : undefined;
   busy.at = state.now;
   extendFences(state, slave);
-  const isKnown = busy.told.has(slave);
+  const isKnown = busy.told.has(slave) && !isNewSuspect;
   busy.slaves.set(slave, state.now);
   if (!isKnown || state.now >= after(busy.toldAt, settingsOf(state).heartbeatMs / 2)) tellBusy(state);
 }
@@ -38,8 +41,9 @@ function tellBusy(state: State): void {
   busy.told = new Set(busy.slaves.keys());
   busy.toldAt = now;
   const slaves = [...busy.told];
-  tellAll(state, { kind: 'busy', slaves });
-  state.effects.push({ kind: 'busy', slaves });
+  const suspects = [...busy.suspects].map(([slave, command]) => ({ slave, command }));
+  tellAll(state, { kind: 'busy', slaves, ...(suspects.length > 0 && { suspects }) });
+  if (slaves.length > 0) state.effects.push({ kind: 'busy', slaves });
 }
 
 /**
@@ -64,8 +68,15 @@ export function quarantineSuspect(state: State, slave: SlaveId): void {
   const command = suspects.get(slave);
   suspects.delete(slave);
   slaves.delete(slave);
-  if (command === undefined) return;
-  say(state, `${slave} hung or ran out of memory in one command, which the other slaves will refuse`, 'warn');
+  if (command !== undefined) quarantineCommand(state, slave, command);
+}
+
+export function quarantineCommand(state: State, slave: SlaveId, command: number): void {
+  say(
+    state,
+    `${slave} crashed, hung or ran out of memory in one command, which the other slaves will refuse`,
+    'warn',
+  );
   tellAll(state, { kind: 'quarantine', slave, command });
 }
 

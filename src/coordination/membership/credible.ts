@@ -42,6 +42,7 @@ const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => rea
   health: none,
   vetoing: none,
   'format-stored': none,
+  'fatal-command': none,
   'users-heard': none,
   'login-refused': none,
   'cross-slot': none,

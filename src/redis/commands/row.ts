@@ -64,8 +64,16 @@ interface Writing extends Reading {
 export type Run =
   /** With `awaitsWrites`, the read is ordered after all clients' uncommitted writes to its keys. */
   | { readonly kind: 'read'; readonly read: Read; readonly awaitsWrites?: true }
-  /** With `takes`, the reply may be the only copy of data that the command removed. */
-  | { readonly kind: 'write'; readonly write: Write; readonly takes?: boolean | undefined };
+  /**
+   * With `takes`, the reply may be the only copy of data that the command removed. A transaction brings its `fingerprint`
+   * for the quarantine (B4), which otherwise follows from the arguments.
+   */
+  | {
+      readonly kind: 'write';
+      readonly write: Write;
+      readonly takes?: boolean | undefined;
+      readonly fingerprint?: number;
+    };
 
 export interface Row extends Omit<Writing, 'takes'> {
   readonly name: string;

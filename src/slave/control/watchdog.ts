@@ -11,9 +11,11 @@
  * its hang is detected within a failure timeout.
  */
 import type { Progress } from '../../common/progress.ts';
+import { NO_WORK, type Work } from '../quarantine/crash-record.ts';
 
 /** A measurement of the process at one moment. */
-export interface Sample extends Progress {
+export interface Sample extends Omit<Progress, 'command'> {
+  readonly work: Work;
   readonly atMs: number;
   /** How long ago the main loop's timer was due. At 0 or less, it is on time. */
   readonly lateMs: number;
@@ -31,12 +33,12 @@ export interface Verdict {
   /** The number of checks that found the loop working. Heartbeats add this to the loop counter. */
   readonly steps: number;
   readonly isBusy: boolean;
-  /** The fingerprint of the command that is to blame if the slave dies now (B4); 0: none. */
-  readonly suspect: number;
+  /** The work that is suspected if the slave dies now (B4). */
+  readonly suspect: Work;
 }
 
 /** A timer that is later than this was held up by something longer than a normal time slice of commands. */
-const LATE_MS = 100;
+export const LATE_MS = 100;
 
 const CREDIT_MS_MAX = 3_000;
 
@@ -47,8 +49,8 @@ const CREDIT_MS_MAX = 3_000;
  */
 const SPIN_MS = 25;
 
-/** A command that grows memory by this much is a suspect if the process dies. */
-const GROWTH_BYTES = 512 << 20;
+/** Work that grows memory by this much is a suspect, also far from any limit: V8 aborts on an array of this size. */
+const GROWTH_BYTES = 1 << 30;
 
 /** An event-loop turn that makes progress may exceed `turnMsMax` by this multiple of `Sample.allowanceMs`. */
 export const ALLOWANCES_A_TURN = 5;
@@ -66,7 +68,7 @@ interface Stall {
 }
 
 export class Watchdog {
-  verdict: Verdict = { steps: 0, isBusy: false, suspect: 0 };
+  verdict: Verdict = { steps: 0, isBusy: false, suspect: NO_WORK };
   /** The processor time after which a turn counts as endless, even if it notes progress. */
   turnMsMax = Infinity;
   #last: Sample | undefined;
@@ -83,7 +85,7 @@ export class Watchdog {
     this.#creditMs = Math.max(0, Math.min(CREDIT_MS_MAX, creditMs));
     if (isLate) return this.#judge(sample, hasMoved, passedMs);
     this.#stall = undefined;
-    this.verdict = { steps: this.verdict.steps + Number(hasMoved), isBusy: false, suspect: 0 };
+    this.verdict = { steps: this.verdict.steps + Number(hasMoved), isBusy: false, suspect: NO_WORK };
   }
 
   #judge(sample: Sample, hasMoved: boolean, passedMs: number): void {
@@ -100,7 +102,7 @@ export class Watchdog {
     const isBusy = !isEndless && (hasMoved || isAllowed || this.#creditMs > 0);
     const spins = isEndless || (!isBusy && processorMs - stall.movedMs >= SPIN_MS);
     const grows = residentBytes - stall.began.residentBytes >= GROWTH_BYTES;
-    const suspect = spins || grows ? sample.command : 0;
+    const suspect = spins || grows ? sample.work : NO_WORK;
     this.verdict = { steps: this.verdict.steps + Number(isBusy), isBusy, suspect };
   }
 }

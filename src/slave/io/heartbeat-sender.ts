@@ -18,6 +18,7 @@ import { invariant } from '../../common/invariant.ts';
 import { startPrompt } from '../../common/io/priority.ts';
 import { noteProgressIn, noteTurn } from '../../common/progress.ts';
 import { isDatagramText } from '../../common/wire/datagram.ts';
+import type { WitnessStart } from '../quarantine/io/witness.ts';
 import {
   countersIn,
   type HeartbeatCounters,
@@ -47,6 +48,8 @@ export interface HeartbeatSender {
   /** Sets the sender's identity. Nothing is sent until both this and `retarget` have been called. */
   identify(identity: HeartbeatIdentity): void;
   setPace(pace: Pace): void;
+  /** From now on, the worker also looks for the work that is to blame if the process dies. */
+  witness(start: WitnessStart): void;
   /** Sets the coordination server that gets the heartbeats. */
   retarget(target: Address): void;
   /** The peers that have not answered for a failure timeout. Heartbeats name as many of them as fit. */
@@ -88,6 +91,9 @@ export function startHeartbeats(options: SenderOptions): HeartbeatSender {
     counters,
     started,
     setPace,
+    witness: (start) => {
+      tell({ kind: 'witness', start });
+    },
     identify: (identity) => {
       for (const text of [identity.clusterId, identity.bootNonce]) {
         invariant(isDatagramText(text), () => `no heartbeat can carry this name: "${text}"`);

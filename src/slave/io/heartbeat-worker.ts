@@ -21,7 +21,9 @@ import { contentOf, isSignedWith, signed } from '../../common/io/signed-datagram
 import { openUdp } from '../../common/io/udp.ts';
 import { progressIn } from '../../common/progress.ts';
 import { decodeHeartbeatAnswer, encodeHeartbeat } from '../../common/wire/datagram.ts';
-import { type Usage, Watchdog } from '../control/watchdog.ts';
+import { LATE_MS, type Usage, Watchdog } from '../control/watchdog.ts';
+import { isDocument, NO_WORK, type Work } from '../quarantine/crash-record.ts';
+import { Witness, type WitnessStart } from '../quarantine/io/witness.ts';
 import { noteNow, progressCellsIn, readCounters, timerLateMs } from './heartbeat-counters.ts';
 
 /** The identity under which the slave is registered. */
@@ -50,6 +52,7 @@ export interface WorkerStart {
 export type ToWorker =
   | { readonly kind: 'identity'; readonly identity: HeartbeatIdentity }
   | { readonly kind: 'target'; readonly target: Address }
+  | { readonly kind: 'witness'; readonly start: WitnessStart }
   | { readonly kind: 'pace'; readonly pace: Pace }
   | { readonly kind: 'unheard'; readonly unheard: readonly SlaveId[] };
 
@@ -69,6 +72,9 @@ interface Route {
 /** The maximum number of heartbeats in the socket's send queue. It is small, since old heartbeats are useless. */
 const BEATS_WAITING_MAX = 8;
 
+/** How often memory is measured during long work. Between two heartbeats, work can fill a small machine. */
+const GLANCE_MS = 20;
+
 const main = parentPort;
 invariant(main !== null, 'the heartbeat worker runs beside a main thread');
 const { memory } = workerData as WorkerStart; // Made by `startWorker` in heartbeat-sender.ts.
@@ -82,6 +88,9 @@ let resolving: Address | undefined;
 let sequence = 0;
 let looks = 0;
 let timer: NodeJS.Timeout | undefined;
+let witness: Witness | undefined;
+let glancing: NodeJS.Timeout | undefined;
+let toldSuspect = 0;
 const watchdog = new Watchdog();
 const cells = progressCellsIn(memory);
 
@@ -98,6 +107,9 @@ main.on('message', (message: ToWorker) => {
       route?.socket.close();
       route = undefined;
       beat();
+      break;
+    case 'witness':
+      witness = new Witness(message.start);
       break;
     case 'pace':
       keep(message.pace);
@@ -119,16 +131,34 @@ function keep({ heartbeatMs, looksPerBeat, turnMsMax }: Pace): void {
 }
 
 /**
- * Runs the watchdog, and sends a heartbeat when due, or at once if the main loop has become busy or hangs in a command.
+ * Runs the watchdog, and sends a heartbeat when due, or at once if the main loop has become busy.
  */
 function look(looksPerBeat: number): void {
   const before = watchdog.verdict;
-  watchdog.look({ atMs: performance.now(), lateMs: timerLateMs(memory), usage, ...progressIn(cells) });
-  const { isBusy, suspect } = watchdog.verdict;
+  const { command, ...progress } = progressIn(cells);
+  const work = witness?.workDuring(command) ?? command;
+  watchdog.look({ atMs: performance.now(), lateMs: timerLateMs(memory), usage, work, ...progress });
+  const { isBusy } = watchdog.verdict;
   if (isBusy) noteNow(memory, 'busyAt');
   looks += 1;
-  const isNews = (isBusy && !before.isBusy) || (suspect !== 0 && before.suspect === 0);
-  if (looks % looksPerBeat === 0 || isNews) beat();
+  clearTimeout(glancing);
+  glance(undefined, looks % looksPerBeat === 0 || (isBusy && !before.isBusy));
+}
+
+/** Looks at the memory, again and again while the loop is late, or the same work runs. A new suspect is sent at once. */
+function glance(last: Work | undefined, isBeatDue = false): void {
+  const { command } = progressIn(cells);
+  const work = witness?.workDuring(command) ?? command;
+  const isLate = timerLateMs(memory) > LATE_MS;
+  witness?.look(work, isLate, watchdog.verdict.suspect);
+  if (isBeatDue || suspectCommand() !== toldSuspect) beat();
+  if (isLate || (work !== NO_WORK && work === (last ?? work))) glancing = setTimeout(glance, GLANCE_MS, work);
+}
+
+/** Other slaves need not hear of a document: each has it, and finds out by itself. */
+function suspectCommand(): number {
+  const work = witness?.evidence.work ?? NO_WORK;
+  return isDocument(work) ? 0 : work;
 }
 
 const usage = (): Usage => ({ processorMs: processorMs(), residentBytes: residentBytes() });
@@ -142,12 +172,13 @@ function beat(): void {
   if (route.socket.getSendQueueCount() >= BEATS_WAITING_MAX) return;
   sequence += 1;
   const { loopCounter, loopLagMs, commitHung, writingMuch } = readCounters(memory);
-  const { steps, isBusy, suspect } = watchdog.verdict;
+  const { steps, isBusy } = watchdog.verdict;
+  toldSuspect = suspectCommand();
   const bytes = encodeHeartbeat({
     sequence,
     unheard,
     loopLagMs,
-    suspect,
+    suspect: toldSuspect,
     isBusy: isBusy || writingMuch,
     loopCounter: loopCounter + steps,
     // A busy loop cannot process commit completions, so commits may only seem hung.

@@ -16,6 +16,7 @@ import type { ClusterSettings, Member } from '../../common/view.ts';
 import { type HeartbeatSender, type Pace, startHeartbeats } from './heartbeat-sender.ts';
 import type { HealthReport } from '../../common/message/health.ts';
 import { LoopDelay } from '../health/io/loop-delay.ts';
+import type { BlackBox } from '../quarantine/io/black-box.ts';
 
 export interface PulseOptions {
   /** Called once for each heartbeat. */
@@ -72,10 +73,21 @@ export class Pulse {
   #sender: HeartbeatSender | undefined;
   #registeredAt = now();
   #failureTimeoutMs = Infinity;
+  #blackBox: BlackBox | undefined;
   readonly #loopDelay = new LoopDelay();
 
   constructor(options: PulseOptions) {
-    this.#sender = startHeartbeats({ pace: FIRST_PACE, ...options });
+    const onTurn = (): void => {
+      this.#blackBox?.measure();
+      options.onTurn();
+    };
+    this.#sender = startHeartbeats({ ...options, pace: FIRST_PACE, onTurn });
+  }
+
+  /** Lets the heartbeat thread record what this slave may die of, until `stop`. */
+  recordIn(blackBox: BlackBox): void {
+    this.#blackBox = blackBox;
+    this.#sender?.witness(blackBox.witness);
   }
 
   async started(): Promise<void> {
@@ -134,5 +146,6 @@ export class Pulse {
     this.#sender = undefined;
     this.#loopDelay.take(false);
     await sender?.stop();
+    await this.#blackBox?.close();
   }
 }

@@ -6,6 +6,7 @@ import { tuneCollector } from '../../common/io/garbage.ts';
 import { restoreNames } from '../../common/io/kept-names.ts';
 import { mapBytesMax } from '../../common/io/resources.ts';
 import { bytesText } from '../../common/text/amounts.ts';
+import { BlackBox } from '../quarantine/io/black-box.ts';
 import { JournalCopy } from './journal-copy.ts';
 import { Pulse } from './pulse.ts';
 import type { RunningSlave, SlaveOptions } from './running-slave.ts';
@@ -63,6 +64,7 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
   };
   const nonce = randomBytes(NONCE_BYTES).toString('hex');
   const { store, taken, state } = await openOrReplace(options, { nonce, events });
+  pulse.recordIn(new BlackBox(state.quarantine, config, log));
   const journal =
     config.storage === 'memory'
       ? undefined

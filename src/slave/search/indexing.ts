@@ -10,6 +10,7 @@ import { nowhere } from '../../redis/keyspace/nowhere.ts';
 import { NO_TIME } from '../../redis/keyspace/time.ts';
 import { SLICE_MS } from '../../redis/search/commands/running.ts';
 import { SearchState } from '../../redis/search/commands/search-state.ts';
+import { QuarantinedDocument } from '../../redis/search/index/guarded-view.ts';
 import { Indexes, type IndexSource } from '../../redis/search/index/indexes.ts';
 import { LayoutCache } from '../../redis/types/json/document/layouts.ts';
 import type { Replica } from '../replication/replica.ts';
@@ -77,7 +78,7 @@ export function indexSome(state: State): void {
 
 function sourceOf(state: State, replica: Replica): IndexSource {
   const { table } = replica;
-  const { host, config } = state;
+  const { host, config, quarantine } = state;
   const { scripts, onBug, indexMemoryBytes = Infinity } = config;
   const databaseMap = databaseMapOf(table);
   return {
@@ -89,6 +90,13 @@ function sourceOf(state: State, replica: Replica): IndexSource {
       // Bypass the read caches, so that indexing does not evict what clients read.
       find: (key) => lookup(host.tables, table, key),
       timer: () => scripts.timer(scriptTimeLimitMsFor(scripts.long.thresholdMs)),
+      guard: {
+        begin(name) {
+          if (quarantine.documents.has(name)) throw new QuarantinedDocument(name);
+          quarantine.beginDocument(name);
+        },
+        end: (isFinished) => quarantine.endDocument(isFinished),
+      },
     },
     scan: () => committedOf(state, replica).entriesIn(databaseMap.stored(0), 0),
     clock: searchStateOf(state).clock,

@@ -22,6 +22,7 @@ function reportOf(index: SearchIndex, indexes: Indexes): IndexReport {
     bytes: bytes + (index.former?.bytes ?? 0),
     progress: progress ?? Number(unloaded === undefined),
     state: unloaded === undefined ? loaded : unloaded === OVER_LIMIT ? 'over-limit' : 'failed',
+    ...(index.quarantinedKey !== undefined && { isQuarantined: true }),
     failures: failures?.count ?? 0,
     ...(failures !== undefined && { lastFailure: failures.lastMessage }),
   };

@@ -27,13 +27,21 @@ function findingsAt({ slave, name, machine }: NamedReport): readonly Finding[] {
   if (slave?.indexes === undefined) return [];
   const indexes = slave.indexes.listed;
   const isMaster = slave.own.partitions > 0;
-  const failed = listed(indexes.filter(({ state }) => state === 'failed').map((index) => index.name));
-  const unloaded = listed(indexes.filter(({ state }) => state === 'over-limit').map((index) => index.name));
+  const namesOf = (isWanted: (index: IndexReport) => boolean): string =>
+    listed(indexes.filter(isWanted).map((index) => index.name));
+  const quarantined = namesOf(({ isQuarantined }) => isQuarantined === true);
+  const failed = namesOf(({ state, isQuarantined }) => state === 'failed' && isQuarantined !== true);
+  const unloaded = namesOf(({ state }) => state === 'over-limit');
   const building = listed(indexes.filter(({ state }) => state === 'building').map(progressText));
   // Only the master's failures are reported, since all members fail at the same documents.
   const incomplete = listed(indexes.filter(({ failures }) => isMaster && failures > 0).map(failuresText));
   const effect = isMaster ? 'fail' : 'would fail after a failover';
   const findings: Finding[] = [];
+  if (quarantined !== '') {
+    const text = `${name} crashed while indexing a document of index ${quarantined}, whose searches ${effect}`;
+    const advice = `delete the key that ${isMaster ? 'FT.INFO or ' : ''}its log names, and the index is rebuilt`;
+    findings.push({ level: 'error', check: 'indexes', text, advice, machine });
+  }
   if (failed !== '') {
     const text = `${name} had an internal error in index ${failed}, whose searches ${effect}`;
     const advice = 'restart it, and report the error in its log';

@@ -38,7 +38,8 @@ export const indexCountOf = ({ slaves }: Status): number =>
     ...slaves.map(({ indexes }) => Object.values<number>(indexes?.counts ?? {}).reduce((a, b) => a + b, 0)),
   );
 
-function troubleOf({ state, progress, address }: Copy): readonly string[] {
+function troubleOf({ state, progress, address, isQuarantined }: Copy): readonly string[] {
+  if (isQuarantined === true) return [`quarantined at ${address}`];
   if (state === 'building') return [`${Math.floor(100 * progress)}% built at ${address}`];
   if (state === 'failed') return [`failed at ${address}`];
   return state === 'over-limit' ? [`over --index-memory at ${address}`] : [];

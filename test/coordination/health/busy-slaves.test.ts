@@ -34,6 +34,21 @@ describe('a slave that dies', () => {
     ]);
   });
 
+  it('with its leader has had the others warned, however lately they were told that it is busy', () => {
+    const { bench, owner, copy } = cast();
+    bench.beat(owner, [], { isBusy: true });
+    bench.beat(owner, [], { isBusy: true, suspect: 77 });
+    expect(bench.lastSent(copy, 'busy').suspects).to.deep.equal([{ slave: slaveId(owner), command: 77 }]);
+    bench.beat(owner);
+    expect(bench.lastSent(copy, 'busy').suspects).to.equal(undefined);
+  });
+
+  it('unannounced has the command refused when it is back', () => {
+    const { bench, owner, copy } = cast();
+    bench.says(owner, { kind: 'fatal-command', command: 77 });
+    expect(bench.lastSent(copy, 'quarantine').command).to.equal(77);
+  });
+
   it('after such a command has ended blames none', () => {
     const { bench, owner, copy } = cast();
     bench.beat(owner, [], { suspect: 77 });

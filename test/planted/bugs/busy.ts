@@ -50,6 +50,78 @@ export const busy: readonly Bug[] = [
     rule: 'B4',
     leavesOut: 'The next owner runs the command of which the last one has died.',
     test: 'test/slave/serving/evaluation.test.ts',
-    edits: [{ file: EVALUATION, find: 'state.quarantine.size > 0 &&', replace: 'false &&' }],
+    edits: [{ file: EVALUATION, find: 'if (termMs !== undefined)', replace: 'if (false)' }],
+  },
+  {
+    name: 'suspect-dies-with-leader',
+    rule: 'B4',
+    leavesOut: 'A command that ends a slave and its leader together goes on to the next owner.',
+    test: 'test/slave/serving/evaluation.test.ts',
+    edits: [
+      { file: 'src/slave/quarantine/quarantine.ts', find: 'if (!isLinked(slave))', replace: 'if (false)' },
+    ],
+  },
+  {
+    name: 'suspect-told-late',
+    rule: 'B4',
+    leavesOut: 'The other slaves hear of a suspect only with the next regular message.',
+    test: 'test/coordination/health/busy-slaves.test.ts',
+    edits: [{ file: 'src/coordination/health/busy-slaves.ts', find: ' && !isNewSuspect', replace: '' }],
+  },
+  {
+    name: 'terms-never-grow',
+    rule: 'B4',
+    leavesOut: 'A client that keeps sending a fatal command ends a server every minute.',
+    test: 'test/slave/quarantine/quarantine.test.ts',
+    edits: [{ file: 'src/slave/quarantine/quarantine.ts', find: 'factor: 10', replace: 'factor: 1' }],
+  },
+  {
+    name: 'long-work-is-blamed',
+    rule: 'B4',
+    leavesOut: 'Innocent long work is refused after kill -9, though memory was plentiful.',
+    test: 'test/slave/quarantine/memory-watch.test.ts',
+    edits: [
+      { file: 'src/slave/quarantine/memory-watch.ts', find: 'this.#isExhausted(sample) && ', replace: '' },
+    ],
+  },
+  {
+    name: 'one-crash-condemns',
+    rule: 'B6',
+    leavesOut: 'Any work that a kill -9 has hit is quarantined.',
+    test: 'test/slave/quarantine/quarantine.test.ts',
+    edits: [
+      { file: 'src/slave/quarantine/crash-record.ts', find: 'deaths >= deathsMaxOf(work)', replace: 'true' },
+    ],
+  },
+  {
+    name: 'finished-work-stays-suspect',
+    rule: 'B6',
+    leavesOut: 'Crashes count against work that was finished in between.',
+    test: 'test/slave/quarantine/quarantine.test.ts',
+    edits: [
+      { file: 'src/slave/quarantine/quarantine.ts', find: 'this.#suspect?.work !== work', replace: 'true' },
+    ],
+  },
+  {
+    name: 'fatal-document-is-indexed',
+    rule: 'B6',
+    leavesOut: 'A slave indexes the document that it has died of.',
+    test: 'test/slave/quarantine/review.test.ts',
+    edits: [
+      { file: 'src/slave/search/indexing.ts', find: 'quarantine.documents.has(name)', replace: 'false' },
+    ],
+  },
+  {
+    name: 'uncommitted-document-counts-as-deleted',
+    rule: 'B6',
+    leavesOut: 'A start releases a fatal document that is still in the end of its log.',
+    test: 'test/slave/quarantine/review.test.ts',
+    edits: [
+      {
+        file: 'src/slave/quarantine/review.ts',
+        find: 'committed < quarantine.recoveredSeq || ',
+        replace: '',
+      },
+    ],
   },
 ];

@@ -41,7 +41,7 @@ class Watched {
       now.lateMs += LOOK_MS;
       this.#watchdog.look({
         ...now,
-        command: COMMAND,
+        work: COMMAND,
         allowanceMs: this.#allowanceMs,
         usage: () => ({ ...now }),
       });
@@ -109,6 +109,6 @@ describe('the watchdog', () => {
   });
 
   it('blames a command that takes ever more memory, in case the process ends', () => {
-    expect(new Watched().works(2_000, { bytes: 100 << 20 })).to.include({ isBusy: true, suspect: COMMAND });
+    expect(new Watched().works(2_000, { bytes: 200 << 20 })).to.include({ isBusy: true, suspect: COMMAND });
   });
 });

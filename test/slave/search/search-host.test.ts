@@ -4,7 +4,8 @@ import { changedByAll } from '../../../src/redis/users/rules.ts';
 import { NO_RULES, userWith } from '../../../src/redis/users/user.ts';
 import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 import { documents, SearchingSlave } from './searching-slave.ts';
-import { fingerprintOf } from '../../../src/slave/serving/evaluation.ts';
+import { fingerprintOf } from '../../../src/slave/quarantine/fingerprints.ts';
+import { ScriptBook } from '../../../src/redis/scripting/script-book.ts';
 import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
 import { decodeReply } from '../../../src/redis/protocol/decoder.ts';
 import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
@@ -170,10 +171,10 @@ describe('a search', () => {
       ['b', '*'],
       ['a', 'x'],
     ].map(([token, query]) =>
-      fingerprintOf({
-        slot: 0,
-        args: ['FT.SEARCH', `\0step ${token} `, 'i', query].map((word) => Buffer.from(word)),
-      }),
+      fingerprintOf(
+        ['FT.SEARCH', `\0step ${token} `, 'i', query].map((word) => Buffer.from(word)),
+        new ScriptBook(),
+      ),
     );
     expect(first).to.equal(second).and.not.equal(other);
   });

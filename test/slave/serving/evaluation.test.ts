@@ -5,8 +5,8 @@ import { slaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
 import type { Write } from '../../../src/redis/keyspace/write-set.ts';
-import { fingerprintOf } from '../../../src/slave/serving/evaluation.ts';
-import { cluster, configuration, K1, K2, type SlaveBench } from '../../support/fakes/slave-bench.ts';
+import { fingerprintOf } from '../../../src/slave/quarantine/fingerprints.ts';
+import { cluster, configuration, K1, K2, type SlaveBench, storeOf } from '../../support/fakes/slave-bench.ts';
 
 describe('a command', () => {
   let bench: SlaveBench;
@@ -17,6 +17,9 @@ describe('a command', () => {
     logged = [];
     Object.assign(bench.state.config, { onBug: (name, error) => logged.push(`${name} ${error.message}`) });
   });
+
+  const fingerprint = (text: string): number =>
+    fingerprintOf(bench.request(text).args, bench.state.config.scripts.book);
 
   /** Runs it in one step with another write, and returns both answers. */
   function beside(write: Write): readonly (string | undefined)[] {
@@ -48,12 +51,25 @@ describe('a command', () => {
   });
 
   it('of which another slave has died is refused for a while, and no other is', () => {
-    const command = fingerprintOf(bench.request(`INCR ${K1}`));
+    const command = fingerprint(`INCR ${K1}`);
     bench.control({ kind: 'quarantine', slave: slaveId('b'), command });
     expect(bench.run(`INCR ${K1}`)).to.match(/^ERR/);
     expect([bench.run(`INCR ${K2}`), bench.run(`DECR ${K1}`)]).to.deep.equal(['1', '-1']);
     bench.wait(60_000);
     expect(bench.run(`INCR ${K1}`)).to.equal('0');
+  });
+
+  it('of which another slave may die is refused once that slave has gone, with no word from the leader', () => {
+    const slave = slaveId('b');
+    bench.feed({ kind: 'peer-opened', slave, store: storeOf('b') });
+    bench.control({
+      kind: 'busy',
+      slaves: [slave],
+      suspects: [{ slave, command: fingerprint(`INCR ${K1}`) }],
+    });
+    expect(bench.run(`INCR ${K1}`)).to.equal('1');
+    bench.feed({ kind: 'peer-closed', slave });
+    expect(bench.run(`INCR ${K1}`)).to.match(/^ERR/);
   });
 
   it('is told from one that differs only early in a long word, or in a late one', () => {
@@ -62,6 +78,6 @@ describe('a command', () => {
       `SET ${K1} ${one}${'x'.repeat(300)}`,
       `SADD ${K1} 1 2 3 4 5 6 7 8 ${one}`,
     ]);
-    expect(new Set(texts.map((text) => fingerprintOf(bench.request(text)))).size).to.equal(texts.length);
+    expect(new Set(texts.map(fingerprint)).size).to.equal(texts.length);
   });
 });

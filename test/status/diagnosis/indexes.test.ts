@@ -33,6 +33,12 @@ describe('a search index', () => {
     );
   });
 
+  it('says what to delete after a crash in one of its documents', () => {
+    expect(said({ a: having({ state: 'failed', isQuarantined: true }) })).to.match(
+      /^error indexes: .* crashed while indexing a document of index jobs.*delete the key that FT.INFO[^\n]*$/,
+    );
+  });
+
   it('has its failures noted once for all members', () => {
     const failing = having({ failures: 3, lastFailure: 'Invalid geo string' });
     expect(said({ a: failing, b: failing })).to.match(

@@ -28,6 +28,7 @@ import { Column } from '../structures/column.ts';
 import { Dictionary } from '../structures/dictionary.ts';
 import { documentOf, entryAt, isOfKeyType } from './documents.ts';
 import { Expiries } from './expiries.ts';
+import type { GuardedView } from './guarded-view.ts';
 import { LiveRows } from './live-rows.ts';
 import type { Work } from '../work.ts';
 import { RECORD_BYTES_MAX } from '../../commands/limits.ts';
@@ -180,15 +181,16 @@ export class Contents {
   }
 
   /** Indexes a key that existed before these contents were created, unless it is already indexed or marked stale. */
-  fill(name: Key, committed: ReadView): void {
+  fill(name: Key, committed: GuardedView): void {
     this.#change(() => {
       const id = this.#idOf(name);
       if (!this.mayExist(id)) this.#refresh(id, name, committed);
     });
+    committed.guard?.end(!this.isStemming);
   }
 
   /** Dequeues the oldest stale key and reindexes it, unless it is queued again further back. */
-  refreshNext(committed: ReadView): void {
+  refreshNext(committed: GuardedView): void {
     this.#change(() => {
       if (this.#stemming !== undefined) return this.#goOnStemming(this.#stemming, committed);
       const id = this.#stale.shift();
@@ -197,6 +199,7 @@ export class Contents {
       this.#marks.set(id, this.#marks.at(id) - 1);
       if (this.#marks.at(id) === 0) this.#refresh(id, this.nameOf(id), committed);
     });
+    committed.guard?.end(!this.isStemming);
   }
 
   /**
@@ -258,8 +261,9 @@ export class Contents {
     return id;
   }
 
-  #refresh(id: number, name: Key, committed: ReadView): void {
+  #refresh(id: number, name: Key, committed: GuardedView): void {
     const entry = entryAt(name, committed);
+    if (isOfKeyType(entry, this.definition)) committed.guard?.begin(name);
     const stemming = this.#oftenWritten.has(id) ? undefined : this.#stemmingOf(name, entry, committed);
     if (stemming === undefined) return this.#replaceRow(id, name, entry, committed);
     this.memory.take(stemming.bytes);
@@ -267,11 +271,12 @@ export class Contents {
     this.#goOnStemming(this.#stemming, committed);
   }
 
-  #goOnStemming({ id, work, bytes }: Stemming & { readonly id: number }, committed: ReadView): void {
+  #goOnStemming({ id, work, bytes }: Stemming & { readonly id: number }, committed: GuardedView): void {
+    const name = this.nameOf(id);
+    committed.guard?.begin(name);
     if (work.next().done !== true) return;
     this.#stemming = undefined;
     this.memory.release(bytes);
-    const name = this.nameOf(id);
     const { end } = this;
     if (this.#marks.at(id) > 0) this.#oftenWritten.add(id);
     else this.#replaceRow(id, name, entryAt(name, committed), committed);

@@ -5,8 +5,8 @@
  *     a commit ─► `mark`, `define` ─► `work`, a slice in each tick ─► `catchUp`, before each search
  *
  * A commit only marks keys as stale (`mark`), or changes a definition (`define`). Stale keys are indexed in the
- * background (`work`), and at the latest before a search (`catchUp`). An index that fails or does not fit in memory is
- * *unloaded*: it loses its contents, and refuses searches until it is rebuilt.
+ * background (`work`), and at the latest before a search (`catchUp`). An index that fails, does not fit in memory, or
+ * covers a quarantined document is *unloaded*: it loses its contents, and refuses searches until it is rebuilt.
  *
  * Table scans build the unbuilt indexes (`builds.ts`). Only a storage error may stop the slave or fail a write. Any
  * other error would recur on the same data, and so would stop every replica.
@@ -18,9 +18,9 @@ import { Failure } from '../../../common/reply.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 import type { Entry } from '../../keyspace/entry.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
-import type { ReadView } from '../../keyspace/write-set.ts';
 import { commandIn } from '../catalog.ts';
 import { parseDefinition } from '../definition/parser.ts';
+import { type GuardedView, QuarantinedDocument, refusalWithout } from './guarded-view.ts';
 import { IndexMemory } from './index-memory.ts';
 import type { Pass } from './pass.ts';
 import { covers, PrefixTree } from './prefix-tree.ts';
@@ -29,7 +29,7 @@ import { Builds } from './builds.ts';
 
 export interface IndexSource {
   /** A live view of the committed data, which ignores expiry times. */
-  readonly committed: ReadView;
+  readonly committed: GuardedView;
   /** The keys of database 0 in the order of their slots. A key that is written meanwhile may be left out. */
   scan(): Iterable<readonly [Key, Entry]>;
   /** A clock in milliseconds that keeps running during a step of the slave's state machine. */
@@ -96,6 +96,10 @@ export class Indexes {
 
   get hasWork(): boolean {
     return this.#busy.size > 0 || !this.#unbuilt.isEmpty;
+  }
+
+  get isBuilding(): boolean {
+    return !this.#unbuilt.isEmpty;
   }
 
   /** Creates or replaces an index from its stored definition. Drops the index if `record` is undefined. */
@@ -197,12 +201,18 @@ export class Indexes {
       index.beginCompaction();
       this.#busy.add(index);
     }
-    for (const index of this.#memory.dueReloads(nowMs)) this.#reset(index, undefined);
+    for (const index of this.#memory.dueReloads(nowMs))
+      if (index.quarantinedKey === undefined) this.#reset(index, undefined);
     for (const index of this.#memory.dueTrials(nowMs)) {
       this.#memory.trials.add(index);
       this.#unbuilt.add(index);
     }
     this.#reviewAt = nowMs + REVIEW_MS;
+  }
+
+  /** Rebuilds the indexes that were unloaded because this document was in quarantine. */
+  release(name: Key): void {
+    for (const index of [...this.#unloaded]) if (index.quarantinedKey === name) this.#reset(index, undefined);
   }
 
   #workOn(index: SearchIndex, isDone: () => boolean, isLate: () => boolean, pacedUntil: number): void {
@@ -267,6 +277,11 @@ export class Indexes {
   /** Resets a broken index, and enforces the memory limit. Must be called after each change to an index. */
   #check(index: SearchIndex): void {
     const error = index.broken?.error;
+    if (error instanceof QuarantinedDocument) {
+      this.#unload(index, refusalWithout(error.key));
+      index.quarantinedKey = error.key;
+      return;
+    }
     if (error !== undefined && error !== OVER_LIMIT) {
       this.#unload(index, FAILED);
       return this.#source.onError(error);

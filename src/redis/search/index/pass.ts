@@ -2,8 +2,8 @@
 import { type Key, nameOf, SLOTS } from '../../../common/ids.ts';
 import { slotOf } from '../../../common/slot.ts';
 import type { Entry } from '../../keyspace/entry.ts';
-import type { ReadView } from '../../keyspace/write-set.ts';
 import { isOfKeyType } from './documents.ts';
+import type { GuardedView } from './guarded-view.ts';
 import type { SearchIndex } from './search-index.ts';
 
 const LONG_PASS_KEYS = 1_000;
@@ -45,7 +45,7 @@ export class Pass {
   }
 
   /** Offers the current key to an index that covers it. */
-  offerTo(index: SearchIndex, committed: ReadView): void {
+  offerTo(index: SearchIndex, committed: GuardedView): void {
     if (this.#current === undefined || !this.filling.has(index)) return;
     const { name, entry } = this.#current;
     if (!index.contents.listsKeys && !isOfKeyType(entry, index.definition)) return;

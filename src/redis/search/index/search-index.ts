@@ -6,12 +6,12 @@
  */
 import type { Key } from '../../../common/ids.ts';
 import type { Refusal } from '../../keyspace/refusal.ts';
-import type { ReadView } from '../../keyspace/write-set.ts';
 import type { Definition } from '../definition/definition.ts';
 import type { Failures } from '../definition/info.ts';
 import type { IndexingFailure } from '../fields/field-indexes.ts';
 import type { MemoryPool } from '../memory.ts';
 import { Contents } from './contents.ts';
+import type { GuardedView } from './guarded-view.ts';
 import { isExtension } from '../definition/extension.ts';
 
 /** The number of compaction steps for each changed key that is indexed, so that a compaction outpaces the writers. */
@@ -55,6 +55,8 @@ export class SearchIndex {
    * contents stay empty then, except during a trial (`index-memory.ts`).
    */
   unloaded: Refusal | undefined;
+  /** The document for whose quarantine the index is unloaded, if that is the reason (protocol, B6). */
+  quarantinedKey: Key | undefined;
   /**
    * Whether a client has just created the index on this slave. Only then may FT.INFO report the progress of a build,
    * instead of waiting for it (protocol, Q10).
@@ -134,7 +136,7 @@ export class SearchIndex {
   }
 
   /** Indexes one stale key, and advances the compaction if one is running. */
-  work(committed: ReadView): void {
+  work(committed: GuardedView): void {
     this.contents.refreshNext(committed);
     // Do not compact while a long text is being stemmed: a finished compaction would discard that work, possibly every
     // time.
@@ -164,6 +166,7 @@ export class SearchIndex {
     this.#compaction = undefined;
     this.isNew = false;
     this.isEstablished = false;
+    this.quarantinedKey = undefined;
     this.failures = undefined;
     this.fieldFailures.clear();
     this.contents = this.#counting(new Contents(this.definition, this.#pool));
@@ -175,7 +178,7 @@ export class SearchIndex {
     this.isDropped = true;
   }
 
-  #compact({ next, ids }: Compaction, committed: ReadView): void {
+  #compact({ next, ids }: Compaction, committed: GuardedView): void {
     if (next.isStemming) return next.refreshNext(committed);
     const { done, value: id } = ids.next();
     if (done !== true) return id === undefined ? undefined : next.fill(this.contents.nameOf(id), committed);

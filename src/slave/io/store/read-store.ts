@@ -9,6 +9,7 @@ import { BrokenStore } from '../../../common/store/sealed.ts';
 import { logSpan } from '../../log/store-layout.ts';
 import { noteSalvaged } from '../../replication/table-damage.ts';
 import { recover } from '../../replication/recovery.ts';
+import { beginGuarded } from '../../serving/evaluation.ts';
 import { type Config, init, replicasOf, type State } from '../../state.ts';
 import { interpreterFor } from '../interpreter.ts';
 import { type Taken, takeIdentity } from '../store-identity.ts';
@@ -56,6 +57,7 @@ export async function readStore(
       store.tables,
       { now: now(), wall: wallNow() },
     );
+    state.config.scripts.guard = (args, begin) => beginGuarded(state, args, begin);
     recover(state, from);
     if (state.host.damage === undefined) store.confirmSound?.();
     else store.rememberDamage?.();

@@ -1,0 +1,63 @@
+/**
+ * A fingerprint names a command in heartbeats and in the quarantine (protocol, B4). It covers all of the command's
+ * bytes, so that no other command is refused with it. It is the same at every slave, and by every route that the command
+ * can take, since a client may send it again to another machine. It is never 0.
+ */
+import { noteProgress } from '../../common/progress.ts';
+import { checksum } from '../../common/util/checksum.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { isWord } from '../../redis/commands/parse/word.ts';
+import type { Part } from '../../redis/commands/part.ts';
+import type { ScriptBook } from '../../redis/scripting/script-book.ts';
+import { isScript, shaIn } from '../../redis/scripting/script-words.ts';
+import { stepIn } from '../../redis/search/steps.ts';
+
+/** The argument length from which `checksum` is faster than the loop in `hashOf`. */
+const LONG_BYTES = 48;
+
+const FNV_PRIME = 0x0100_0193;
+const LOWER_CASE = 0x20;
+const LETTER_E = 0x65;
+
+export const fingerprintOf = (args: readonly Buffer[], book: ScriptBook): number =>
+  hashOf(((args[0]?.[0] ?? 0) | LOWER_CASE) === LETTER_E ? withoutSha(args, book) : args) || 1;
+
+/**
+ * `pieces` are the packed commands, whose boundaries differ by route. A transaction of one command counts as that
+ * command, because gateways send some reads that way (E12).
+ */
+export function transactionFingerprintOf(
+  commands: readonly Part[],
+  pieces: readonly Buffer[],
+  book: ScriptBook,
+): number {
+  if (commands.length > 1 && !commands.some(({ spec }) => isScript(spec)))
+    return pieces.reduce((sum, piece) => checksum(piece, sum), 0) || 1;
+  let hash = 0;
+  for (const { args } of commands) {
+    noteProgress();
+    hash = Math.imul(hash, FNV_PRIME) ^ fingerprintOf(args, book);
+  }
+  return hash >>> 0 || 1;
+}
+
+/** Gateways turn EVAL into EVALSHA and back, so a script counts by its text, without the command's name. */
+function withoutSha(args: readonly Buffer[], book: ScriptBook): readonly Buffer[] {
+  const [name = EMPTY] = args;
+  if (isWord(name, 'eval') || isWord(name, 'eval_ro')) return args.slice(1);
+  const sha = shaIn(args);
+  const script = sha === undefined ? undefined : book.textNamed(sha);
+  return script === undefined ? args : [Buffer.from(script.text, 'latin1'), ...args.slice(2)];
+}
+
+function hashOf(words: readonly Buffer[]): number {
+  let hash = FNV_PRIME;
+  for (const word of words) {
+    // Skip the continuation token of a long search, which differs in each attempt.
+    if (word[0] === 0 && stepIn(word) !== undefined) continue;
+    hash = Math.imul(hash ^ word.length, FNV_PRIME);
+    if (word.length >= LONG_BYTES) hash = checksum(word, hash >>> 0);
+    else for (let at = 0; at < word.length; at += 1) hash = Math.imul(hash ^ (word[at] ?? 0), FNV_PRIME);
+  }
+  return hash >>> 0;
+}

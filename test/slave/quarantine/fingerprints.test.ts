@@ -1,0 +1,38 @@
+/** A command has one fingerprint, whichever way it takes to its owner (B4). */
+import { expect } from 'chai';
+
+import type { Part } from '../../../src/redis/commands/part.ts';
+import { commandOf } from '../../../src/redis/commands/registry.ts';
+import { ScriptBook } from '../../../src/redis/scripting/script-book.ts';
+import { packedPieces, piecesOf } from '../../../src/redis/session/transactions/packed-commands.ts';
+import { fingerprintOf, transactionFingerprintOf } from '../../../src/slave/quarantine/fingerprints.ts';
+
+const book = new ScriptBook();
+const { sha } = book.note(Buffer.from('return'));
+
+const wordsOf = (line: string): Buffer[] => line.split(' ').map((word) => Buffer.from(word));
+const partOf = (line: string): Part => ({ spec: commandOf(wordsOf(line)[0]), args: wordsOf(line) });
+
+const ofCommand = (line: string): number => fingerprintOf(wordsOf(line), book);
+const ofTransaction = (...lines: readonly string[]): number =>
+  transactionFingerprintOf(lines.map(partOf), piecesOf(lines.map(partOf)), book);
+
+describe('the fingerprint', () => {
+  it('of a script is the same by its text and by its SHA', () => {
+    expect(ofCommand(`EVALSHA ${sha} 1 k`)).to.equal(ofCommand('eval return 1 k'));
+    expect(ofCommand('eval break 1 k')).not.to.equal(ofCommand('eval return 1 k'));
+    expect(ofTransaction('GET a', `EVALSHA ${sha} 0`)).to.equal(ofTransaction('GET a', 'eval return 0'));
+  });
+
+  it('of a read is the same in a transaction of its own', () => {
+    expect(ofTransaction('GET a')).to.equal(ofCommand('GET a'));
+  });
+
+  it('of a transaction does not depend on how it is cut into pieces', () => {
+    const lines = Array.from({ length: 100 }, (_, at) => `SET k ${at}`);
+    const whole = packedPieces(lines.map((line) => ({ database: 0, words: wordsOf(line) })));
+    expect(piecesOf(lines.map(partOf)).length).to.be.above(whole.length);
+    expect(transactionFingerprintOf(lines.map(partOf), whole, book)).to.equal(ofTransaction(...lines));
+    expect(ofTransaction(...lines.slice(1))).not.to.equal(ofTransaction(...lines));
+  });
+});

@@ -1,0 +1,157 @@
+/** Small machines of `piazza-server` on which work can be fatal, restarted as systemd would. */
+import { Redis } from 'ioredis';
+
+import { type PiazzaServer, piazzaServers, removeAll, untilHealthy } from './piazza-servers.ts';
+import { until } from './program.ts';
+
+const MACHINE_MIB = 256;
+
+/**
+ * Lets work end the process without a handler. The memory account sees an empty heap, and so refuses nothing. Lua's
+ * `math.cosh` fills the heap, and indexing the tag SEGFAULT crashes at once.
+ */
+const PRELOAD = `
+  import { syncBuiltinESMExports } from 'node:module';
+  import os from 'node:os';
+  import v8 from 'node:v8';
+  const { getHeapStatistics } = v8;
+  v8.getHeapStatistics = () => ({ ...getHeapStatistics(), used_heap_size: 0, external_memory: 0 });
+  os.totalmem = () => ${MACHINE_MIB} * 2 ** 20;
+  syncBuiltinESMExports();
+  Math.cosh = () => {
+    for (const kept = []; ; ) kept.push(Array.from({ length: 1000 }, (_, at) => ({ at })));
+  };
+  const { toLowerCase } = String.prototype;
+  String.prototype.toLowerCase = function () {
+    if (this === 'SEGFAULT') process.kill(process.pid, 'SIGSEGV');
+    return toLowerCase.call(this);
+  };`;
+
+export const FATAL_WORK_ENV = {
+  NODE_OPTIONS: `--max-old-space-size=${MACHINE_MIB / 2} --import data:text/javascript,${encodeURIComponent(PRELOAD)}`,
+};
+
+export class Supervised {
+  readonly servers: readonly PiazzaServer[];
+  /** The last lines of each process that has ended. */
+  readonly deaths: string[] = [];
+  #isEnded = false;
+
+  private constructor(count: number) {
+    this.servers = piazzaServers(count);
+    for (const server of this.servers) server.prefix = ['env', `NODE_OPTIONS=${FATAL_WORK_ENV.NODE_OPTIONS}`];
+  }
+
+  static async start(count: number): Promise<Supervised> {
+    const supervised = new Supervised(count);
+    await Promise.all(supervised.servers.map((server) => supervised.#run(server)));
+    await untilHealthy(supervised.servers);
+    return supervised;
+  }
+
+  get story(): string {
+    return [...this.deaths, ...this.servers.map(({ program }) => program.tail)].join('\n');
+  }
+
+  /** Over a new connection. The reply as JSON, or the error's text; undefined if the connection fails. */
+  async ask(
+    { host, port }: PiazzaServer,
+    send: (redis: Redis) => Promise<unknown>,
+  ): Promise<string | undefined> {
+    const redis = new Redis({
+      host,
+      port,
+      retryStrategy: () => undefined,
+      enableReadyCheck: false,
+      protocol: 2,
+    });
+    try {
+      return JSON.stringify(await send(redis.on('error', () => undefined)));
+    } catch (error) {
+      return error instanceof Error && error.name === 'ReplyError' ? error.message : undefined;
+    } finally {
+      redis.disconnect();
+    }
+  }
+
+  /** Sends a command again and again, to one machine after another, until its answer matches. */
+  async insist(
+    send: (redis: Redis) => Promise<unknown>,
+    wanted: RegExp,
+    first = this.servers[0],
+  ): Promise<void> {
+    let next = this.servers.findIndex((server) => server === first);
+    let answer: string | undefined;
+    const isWanted = async (): Promise<boolean> => {
+      const server = this.servers[next++ % this.servers.length];
+      answer = server && (await this.ask(server, send));
+      return wanted.test(answer ?? '');
+    };
+    await until(`answered with ${wanted}`, isWanted, { now: () => `${answer}\n${this.story}` });
+  }
+
+  async untilAllSay(text: string): Promise<void> {
+    const says = ({ program }: PiazzaServer): boolean => program.errors.some((line) => line.includes(text));
+    await until(`logged: ${text}`, () => this.servers.every(says), {
+      withinMs: 60_000,
+      now: () => this.story,
+    });
+  }
+
+  async untilDoctorSays(text: string): Promise<void> {
+    let said = '';
+    const says = async (): Promise<boolean> =>
+      (said = (await this.servers[0]?.client('doctor'))?.out ?? '').replaceAll(/\s+/g, ' ').includes(text);
+    await until(`diagnosed: ${text}`, says, { now: () => said });
+  }
+
+  async master(): Promise<PiazzaServer> {
+    const address = await this.servers[0]?.namedMaster();
+    const master = this.servers.find(({ host, port }) => `${host}:${port}` === address);
+    if (master === undefined) throw new Error(`${address} is none of the machines`);
+    return master;
+  }
+
+  /** Moves the master until it shares its process with the leading coordination server, or does not. */
+  async masterThatLeads(isWanted: boolean): Promise<PiazzaServer> {
+    for (;;) {
+      await this.untilSafe();
+      const master = await this.master();
+      if (/^piazza_healthy /m.test((await master.get('/metrics')).text) === isWanted) return master;
+      await this.#failOver(master);
+    }
+  }
+
+  /** Until every machine runs, and any one could be lost. */
+  async untilSafe(): Promise<void> {
+    for (const server of this.servers)
+      await until('safe', async () => (await server.get('/safez')).status === 200, { now: () => this.story });
+  }
+
+  async end(): Promise<void> {
+    this.#isEnded = true;
+    await removeAll(this.servers);
+  }
+
+  async #failOver(master: PiazzaServer): Promise<void> {
+    const sentinel = new Redis({
+      host: master.host,
+      port: master.sentinelPort,
+      retryStrategy: () => undefined,
+    });
+    await sentinel.call('SENTINEL', 'FAILOVER', 'mymaster').finally(() => sentinel.disconnect());
+    await until('failed over', async () => (await this.master()) !== master);
+  }
+
+  #run(server: PiazzaServer): Promise<string> {
+    const ready = server.start();
+    const { program } = server;
+    void program.ended.then(async () => {
+      if (this.#isEnded) return;
+      this.deaths.push(program.tail);
+      // A process that ends before it is ready is counted and restarted like any other.
+      await this.#run(server).catch(() => undefined);
+    });
+    return ready;
+  }
+}
