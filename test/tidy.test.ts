@@ -184,6 +184,8 @@ describe('the house', () => {
       const known = [
         'src/common/reply.ts',
         'src/common/invariant.ts',
+        'src/common/memory/drawing.ts',
+        'src/common/memory/meter.ts',
         'src/common/progress.ts',
         'src/common/redis-version.ts',
         'src/common/util/add-to.ts',

@@ -1,4 +1,5 @@
 /** The executable `coordination-server`: reads the settings, opens the log and runs the server. */
+import { openMemoryAccount } from '../common/memory/io/process-memory.ts';
 import { loadConfig } from '../common/config/io/command-line.ts';
 import { tuneCollector } from '../common/io/garbage.ts';
 import { createLog } from '../common/io/log.ts';
@@ -9,6 +10,7 @@ const name = 'coordination-server';
 const config = loadConfig(name, process.argv.slice(2), process.env);
 hideSecretArguments();
 const log = createLog({ format: config.logFormat, level: config.logLevel });
+openMemoryAccount(config.memoryLimitBytes);
 tuneCollector();
 
 runProgram({

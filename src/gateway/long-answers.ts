@@ -8,7 +8,7 @@ import { Failure, type Reply } from '../common/reply.ts';
 import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import { invalidReply } from '../redis/commands/scatter-gather.ts';
 import { decodeReply } from '../redis/protocol/scanner.ts';
-import { type AskPart, Gathering, type ListPart } from '../redis/session/gathering.ts';
+import { type AskPart, ReplyAssembly, type ListPart } from '../redis/session/reply-assembly.ts';
 import type { ScatterGatherHost } from './commands/scatter-gather-runner.ts';
 import type { Routed } from './route.ts';
 
@@ -35,7 +35,7 @@ interface Asking {
 
 export class LongAnswers {
   readonly #host: ScatterGatherHost;
-  readonly #gathering = new Gathering();
+  readonly #assembly = new ReplyAssembly();
 
   constructor(host: ScatterGatherHost) {
     this.#host = host;
@@ -52,7 +52,7 @@ export class LongAnswers {
         const [, slave, name] = raw[0] === PLUS ? (ANNOUNCEMENT.exec(raw.toString('latin1')) ?? []) : [];
         if (slave === undefined || name === undefined) return ticket.answerRaw(raw);
         const ask = this.#askerOf(asking, slave as SlaveId, name); // The slave has sent its own id.
-        this.#gathering.begin(ask, this.#repeating(asking, ticket, left));
+        this.#assembly.begin(ask, this.#repeating(asking, ticket, left));
       },
     };
   }

@@ -1,4 +1,5 @@
 /** The executable `piazza-server`: reads the settings, and runs a coordination server and a slave in one process. */
+import { openMemoryAccount } from '../common/memory/io/process-memory.ts';
 import { endWith } from '../common/config/io/command-line.ts';
 import { hideSecretArguments, runProgram } from '../common/io/process.ts';
 import { messageOf } from '../common/util/thrown.ts';
@@ -31,6 +32,7 @@ function serve(): void {
     log.info(`these directives have no effect here: ${[...passedOver.keys()].join(' ')}`);
   for (const warning of warnings) log.warn(warning);
 
+  openMemoryAccount(config.memoryLimitBytes);
   runProgram({
     name,
     log,

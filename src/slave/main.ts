@@ -1,4 +1,5 @@
 /** `slave-server`: reads the settings, and starts a slave. */
+import { openMemoryAccount } from '../common/memory/io/process-memory.ts';
 import { packageVersion } from '../common/io/version.ts';
 
 import { loadConfig } from '../common/config/io/command-line.ts';
@@ -24,6 +25,7 @@ async function main(argv: readonly string[]): Promise<void> {
     process.exit(refusal === undefined ? 0 : 1);
   }
   const log = createLog({ format: config.logFormat, level: config.logLevel, name: config.id });
+  openMemoryAccount(config.memoryLimitBytes);
   runProgram({
     name: 'slave-server',
     log,

@@ -5,7 +5,7 @@
  *
  * Invariant: a WAL commit never waits for a checkpoint that is itself waiting for the WAL.
  */
-import { scaledToMemory } from '../common/memory-limit.ts';
+import { scaledToMemory } from '../common/memory/limits.ts';
 import { canCheckpointsRelieve } from './replication/checkpointer.ts';
 import { unsettledBytesOf } from './replication/history.ts';
 import { type Host, isMember, type Replica } from './replication/replica.ts';

@@ -1,5 +1,5 @@
 /** The thresholds of the storage engine. The simulation lowers them, so that small stores reach them, too. */
-import { scaledToMemory } from '../common/memory-limit.ts';
+import { scaledToMemory } from '../common/memory/limits.ts';
 
 export interface StorageLimits {
   /** The usual size of a segment of the WAL. */

@@ -13,6 +13,7 @@ import { parseArgs } from 'node:util';
 
 import { Redis } from 'ioredis';
 
+import { scriptMeterOf } from '../../src/redis/lua/limits.ts';
 import { WriteSet, type Entry } from '../../src/redis/keyspace/write-set.ts';
 import { nowhere } from '../../src/redis/keyspace/nowhere.ts';
 import { tuneCollector } from '../../src/common/io/garbage.ts';
@@ -21,7 +22,6 @@ import { EMPTY } from '../../src/common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../src/common/reply.ts';
 import { integerOf } from '../../src/redis/commands/parse/integer.ts';
 import { isWord } from '../../src/redis/commands/parse/word.ts';
-import { Budget } from '../../src/redis/lua/budget.ts';
 import { compile } from '../../src/redis/lua/script.ts';
 import type { Task } from '../../src/redis/lua/task.ts';
 import { sha1 } from '../../src/redis/lua/sha1.ts';
@@ -117,7 +117,7 @@ function languageOf(text: string): Measure {
   const [call, mayCall, log] = [bareCommands(), () => true, () => undefined];
   const limits = { steps: 1e8, bytes: 1 << 28, stringBytes: 1 << 26, isOver: () => performance.now() < 0 };
   return timed(
-    () => script.run({ keys, args, budget: new Budget(limits), seed: 0, call, mayCall, log }).reply,
+    () => script.run({ keys, args, meter: scriptMeterOf(limits), seed: 0, call, mayCall, log }).reply,
   );
 }
 

@@ -2,9 +2,9 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
+import { scriptMeterOf } from '../../src/redis/lua/limits.ts';
 import { prng } from '../../src/common/util/prng.ts';
 import { Failure } from '../../src/common/reply.ts';
-import { Budget } from '../../src/redis/lua/budget.ts';
 import { compile } from '../../src/redis/lua/script.ts';
 import { encodeReply } from '../../src/redis/protocol/writer.ts';
 import answers from '../redis/lua/answers.json' with { type: 'json' };
@@ -30,12 +30,12 @@ const damaged = fc
   });
 
 describe('the language of scripts, fed with anything', () => {
-  it('gives an answer of one line or a proper reply, within its budget', () => {
+  it('gives an answer of one line or a proper reply, within its limits', () => {
     fc.assert(
       fc.property(fc.oneof(noise, shuffled, damaged), (text) => {
         const script = compile(Buffer.from(text, 'latin1'));
-        const budget = new Budget({ ...limits, steps: 20_000, bytes: 1 << 20 });
-        const reply = script instanceof Failure ? script : script.run(taskOf({ budget })).reply;
+        const meter = scriptMeterOf({ ...limits, steps: 20_000, bytes: 1 << 20 });
+        const reply = script instanceof Failure ? script : script.run(taskOf({ meter })).reply;
         if (reply instanceof Failure) expect(reply.text).to.match(/^[^\r\n]*$/);
         expect(encodeReply(reply, 2).length).to.be.at.least(4);
       }),

@@ -3,6 +3,7 @@ import type { Bug } from './bug.ts';
 import { archive } from './bugs/archive.ts';
 import { chain } from './bugs/chain.ts';
 import { busy } from './bugs/busy.ts';
+import { memory } from './bugs/memory.ts';
 import { caching } from './bugs/caching.ts';
 import { clients } from './bugs/clients.ts';
 import { damage } from './bugs/damage.ts';
@@ -52,6 +53,7 @@ export const bugs: readonly Bug[] = [
   ...caching,
   ...migrate,
   ...busy,
+  ...memory,
   ...fences,
   ...leases,
   ...grow,

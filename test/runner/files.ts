@@ -40,7 +40,7 @@ export const longUnitFiles: readonly string[] = [
   ...below('redis', [
     'commands/large-values',
     'keyspace/opened',
-    'lua/budget',
+    'lua/limits',
     'lua/script',
     'types/gathering',
   ]),

@@ -1,4 +1,5 @@
 /** The settings of `coordination-server`. */
+import { memorySettings } from './memory-settings.ts';
 import { SCRIPT_TIME_LIMIT_MS_MAX } from '../busy.ts';
 import { SCRIPT_ERRORS } from '../script-errors.ts';
 import { PORT_MAX } from '../address.ts';
@@ -216,5 +217,6 @@ export const coordinationSettings = {
   ...journalSettings,
   ...childrenSettings,
   ...socketsSettings,
+  ...memorySettings,
   ...logSettings,
 } as const satisfies Settings;

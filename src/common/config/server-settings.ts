@@ -2,6 +2,7 @@
  * The settings of `piazza-server`. Most belong to its slave or its coordination server; `server/parts.ts` distributes
  * them.
  */
+import { memorySettings } from './memory-settings.ts';
 import { PORT_MAX } from '../address.ts';
 import { coordinationSettings } from './coordination-settings.ts';
 import { dashboardSettings } from './dashboard-settings.ts';
@@ -138,5 +139,6 @@ export const serverSettings = {
   backlogSizeBytes,
   indexMemoryBytes,
   ...socketsSettings,
+  ...memorySettings,
   ...logSettings,
 } as const satisfies Settings;

@@ -1,4 +1,5 @@
 /** The settings of `slave-server`. */
+import { memorySettings } from './memory-settings.ts';
 import { PORT_MAX } from '../address.ts';
 import { logSettings } from './log-settings.ts';
 import { secretSettings } from './secret-settings.ts';
@@ -203,5 +204,6 @@ export const slaveSettings = {
     why: 'The backlog is trimmed when disk space is low.',
   },
   ...socketsSettings,
+  ...memorySettings,
   ...logSettings,
 } as const satisfies Settings;

@@ -20,7 +20,6 @@ import { Socket } from 'node:net';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
 
-import { limitMemoryTo } from '../memory-limit.ts';
 import { Bug } from '../invariant.ts';
 import { messageOf } from '../util/thrown.ts';
 import type { Instant } from '../time.ts';
@@ -29,7 +28,6 @@ import { prepareLargeBuffers } from './garbage.ts';
 import { type Log, oneLine, writeAll } from './log.ts';
 import { skipExitHandlers } from './native.ts';
 import { letOthersFinish, raisePriority } from './priority.ts';
-import { memoryLimitBytes } from './resources.ts';
 import { type Inheritance, restartInPlace } from './restart.ts';
 import { withoutSecrets } from '../text/hidden-secrets.ts';
 import { watchLateness } from '../clocks/io/thread-lateness.ts';
@@ -131,7 +129,6 @@ class Life {
     this.#watchParent();
     raisePriority();
     watchLateness();
-    limitMemoryTo(memoryLimitBytes);
     prepareLargeBuffers();
 
     const ending: Ending = {

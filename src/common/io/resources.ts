@@ -9,13 +9,21 @@ import { type Space, spaceOf } from '../disk-space.ts';
 const RESERVED_BYTES = 4.5 * 2 ** 30;
 const MAP_BYTES_MIN = 256 << 20;
 
-/** The machine's memory, or the container's limit if that is lower. */
-export const memoryLimitBytes = Math.min(
+/** The machine's memory, or the limit of the container or of a control group above it, if that is lower. */
+export const systemMemoryBytes = Math.min(
   totalmem(),
-  hardLimitV1() ?? (process.constrainedMemory() || Infinity),
+  hardLimitV1() ?? Math.min(process.constrainedMemory() || Infinity, inheritedLimitV2() ?? Infinity),
 );
 
-export const hasMemoryLimit = memoryLimitBytes < totalmem();
+export const hasMemoryLimit = systemMemoryBytes < totalmem();
+
+let limitBytes = systemMemoryBytes;
+
+/** Lowers the limit to that of `--memory-limit`, unless the option is 0. Returns the limit. */
+export function lowerMemoryLimit(optionBytes: number): number {
+  limitBytes = Math.min(systemMemoryBytes, optionBytes || Infinity);
+  return limitBytes;
+}
 
 /** Reads a file of /proc or /sys. Undefined if this is not Linux, or no file descriptor is left. */
 function systemText(path: string): string | undefined {
@@ -36,6 +44,22 @@ export function hardLimitV1(read = systemText): number | undefined {
   // A container has its own group mounted as the root.
   const stat = read(`/sys/fs/cgroup/memory${group}/memory.stat`) ?? read('/sys/fs/cgroup/memory/memory.stat');
   return Number(/^hierarchical_memory_limit (\d+)$/m.exec(stat ?? '')?.[1]) || undefined;
+}
+
+/**
+ * The lowest `memory.max` of this process's cgroup v2 and the groups above it, such as a slice of systemd. Node.js
+ * reads only the process's own group.
+ */
+export function inheritedLimitV2(read = systemText): number | undefined {
+  const group = /^0::(\/.*)$/m.exec(read('/proc/self/cgroup') ?? '')?.[1];
+  if (group === undefined) return undefined;
+  const names = group.split('/').filter((name) => name !== '');
+  // A group outside the cgroup namespace begins with `..`, and none of the visible groups is above it.
+  if (names.includes('..')) return undefined;
+  const limits = [[], ...names.map((_, at) => names.slice(0, at + 1))]
+    .map((path) => Number(read(['/sys/fs/cgroup', ...path, 'memory.max'].join('/'))))
+    .filter((bytes) => bytes > 0);
+  return limits.length === 0 ? undefined : Math.min(...limits);
 }
 
 /**
@@ -92,7 +116,7 @@ export const resourcesOf = (
   dir: string | undefined,
 ): Pick<Usage, 'memoryBytes' | 'memoryLimitBytes' | 'uptimeMs' | 'disk'> => ({
   memoryBytes: anonymousBytes(),
-  memoryLimitBytes,
+  memoryLimitBytes: limitBytes,
   uptimeMs: Math.round(1_000 * process.uptime()),
   disk: dir === undefined ? undefined : spaceAt(dir),
 });

@@ -1,7 +1,7 @@
 /** The events in keyspace notifications: the names that Redis gives to what a command does to a key. */
+import { noteWork } from '../../common/memory/drawing.ts';
 import { isHidden, nameOf } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
-import { noteProgress } from '../../common/progress.ts';
 import type { Effect } from '../keyspace/write-set.ts';
 import { NEVER } from '../keyspace/time.ts';
 import { commandOf, type CommandSpec } from './registry.ts';
@@ -28,7 +28,7 @@ export function changesOf(
 ): readonly KeyChange[] {
   const changes: KeyChange[] = [];
   for (const effect of effects) {
-    noteProgress();
+    noteWork();
     if (!isHidden(effect.key)) changes.push({ key: effect.key, events: eventsOf(spec, args, effect) });
   }
   return changes;

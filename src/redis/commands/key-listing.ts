@@ -1,7 +1,7 @@
 /** SCAN, KEYS and RANDOMKEY, as scatter-gather commands (`scatter-gather.ts`). */
 import { addAll } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import { OR_LESS } from '../../common/memory-limit.ts';
+import { OR_LESS } from '../../common/memory/limits.ts';
 import { SLOTS } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { partitionOf, slotsOf } from '../../common/slot.ts';

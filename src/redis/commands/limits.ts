@@ -3,7 +3,7 @@
  * version, which is raised only after all servers have been upgraded.
  */
 import { type Key, nameStartOf } from '../../common/ids.ts';
-import { scaledToAmpleMemory } from '../../common/memory-limit.ts';
+import { scaledToAmpleMemory } from '../../common/memory/limits.ts';
 
 /** The longest key in bytes. */
 export const KEY_BYTES_MAX = 64 * 1024;

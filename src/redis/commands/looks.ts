@@ -1,7 +1,7 @@
 /** Adds to a command's keyspace events the keys that it missed, read for a client-side cache, or created. */
+import { noteWork } from '../../common/memory/drawing.ts';
 import { type Key, keyIn } from '../../common/ids.ts';
 import { type KeyChange, READ } from '../../common/key-change.ts';
-import { noteProgress } from '../../common/progress.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import type { WriteSet } from '../keyspace/write-set.ts';
 import { keysOf } from './check.ts';
@@ -38,7 +38,7 @@ export function withLooks(
 }
 
 function changeOf(name: Key, events: readonly string[]): KeyChange {
-  noteProgress();
+  noteWork();
   return { key: name, events };
 }
 

@@ -1,6 +1,6 @@
 /** The size limit for replies, which both the slave and the gateway must hold entirely in memory. */
+import { draw } from '../../common/memory/drawing.ts';
 import { fault } from '../../common/fault.ts';
-import { noteProgress } from '../../common/progress.ts';
 import type { Reply } from '../../common/reply.ts';
 import { REPLY_BYTES_MAX } from '../protocol/scanner.ts';
 import { weightOf } from '../protocol/writer.ts';
@@ -19,9 +19,10 @@ export const sendable = (reply: Reply): Reply => (weightOf(reply) > REPLY_BYTES_
 export function repliesTo<Item>(items: readonly Item[], replyTo: (item: Item) => Reply): readonly Reply[] {
   let bytes = 0;
   return items.map((item) => {
-    noteProgress();
     const reply = replyTo(item);
-    bytes += weightOf(reply);
+    const weight = weightOf(reply);
+    draw(weight);
+    bytes += weight;
     if (bytes > REPLY_BYTES_MAX) throw TOO_LARGE;
     return reply;
   });

@@ -4,8 +4,8 @@
  * From a script's first SCAN on, this view is updated incrementally. So each SCAN costs only as much as the keys that
  * it visits, however many the script has changed.
  */
+import { noteWork } from '../../common/memory/drawing.ts';
 import { databaseOf, isHidden, type Key, nameOf } from '../../common/ids.ts';
-import { noteProgress } from '../../common/progress.ts';
 import { slotOf } from '../../common/slot.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { SortedMap } from '../../common/util/sorted-map.ts';
@@ -45,7 +45,7 @@ export class ChangedKeys {
   #sorted(): SortedMap<Key> {
     const written = new SortedMap<Key>();
     for (const [key, entry] of this.changed) {
-      noteProgress();
+      noteWork();
       if (entry !== undefined && !isHidden(key)) written.set(placeOfKey(this.committed, key), key);
     }
     return written;

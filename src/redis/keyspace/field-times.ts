@@ -1,5 +1,5 @@
 /** Reads the expiry times of a hash's fields from its record, without opening the hash. */
-import { noteProgress } from '../../common/progress.ts';
+import { noteWork } from '../../common/memory/drawing.ts';
 import type { Stamp } from '../../common/time.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { decodeCollection, encodeCollection } from '../types/collection.ts';
@@ -54,7 +54,7 @@ export function withoutExpired(record: Buffer, now: Stamp): Buffer {
   const texts: Buffer[] = [];
   const times: number[] = [];
   for (const [index, time] of hash.scores.entries()) {
-    noteProgress();
+    noteWork();
     if (isPast(time, now)) continue;
     addAll(texts, hash.texts.slice(2 * index, 2 * index + 2));
     times.push(time);

@@ -10,7 +10,7 @@
  * hash whose fields have expiry times (0 means never). Bit 3: it is a set that has outgrown both the intset and the
  * listpack encoding (`types/set/encoding.ts`). The other bits are reserved for later versions.
  */
-import { noteProgress } from '../../common/progress.ts';
+import { noteWork } from '../../common/memory/drawing.ts';
 import { putBytes, roomFor } from '../../common/util/short-copy.ts';
 import type { EncodingLimits } from './encoding-limits.ts';
 
@@ -69,7 +69,7 @@ export function encodeContents(type: RecordForm, isOutgrown: boolean, { texts, s
   const { width } = type.layout;
   let at = putHead(bytes, type, isOutgrown);
   for (const [index, text] of texts.entries()) {
-    noteProgress();
+    noteWork();
     const score = index % width === 0 ? scores[index / width] : undefined;
     if (score !== undefined) at = bytes.writeDoubleBE(score, at);
     at = putText(bytes, at, text);
@@ -91,7 +91,7 @@ export const putText = (bytes: Buffer, at: number, text: Buffer): number =>
 function sizeOf(texts: readonly Buffer[]): number {
   let bytes = HEAD_BYTES;
   for (const text of texts) {
-    noteProgress();
+    noteWork();
     bytes += textBytes(text);
   }
   return bytes;
@@ -132,7 +132,7 @@ export function decodeContents({ fixedBytes, width }: Layout, bytes: Buffer): Co
   const scores: number[] = [];
   const place = { at: HEAD_BYTES };
   while (place.at < bytes.length) {
-    noteProgress();
+    noteWork();
     if (fixedBytes > 0 && texts.length % width === 0) {
       if (place.at + SCORE_BYTES > bytes.length) return undefined;
       scores.push(bytes.readDoubleBE(place.at));
@@ -149,7 +149,7 @@ export function decodeContents({ fixedBytes, width }: Layout, bytes: Buffer): Co
 export function forEachTime(record: Buffer, visit: (at: number) => void): void {
   const place = { at: HEAD_BYTES };
   while (place.at + SCORE_BYTES < record.length) {
-    noteProgress();
+    noteWork();
     visit(place.at);
     place.at += SCORE_BYTES;
     for (let texts = 0; texts < TIMED_PAIRS.width; texts += 1) {

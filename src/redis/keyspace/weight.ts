@@ -9,8 +9,8 @@
  *
  * Every record has a weight above 0, even a record from a later version of Piazza.
  */
+import { noteWork } from '../../common/memory/drawing.ts';
 import { databaseOf, isHidden, type Key, PAGES } from '../../common/ids.ts';
-import { noteProgress } from '../../common/progress.ts';
 import type { Entry } from './entry.ts';
 import type { Element } from './packed.ts';
 import { isArrivalRow } from './pages/arrivals.ts';
@@ -88,7 +88,7 @@ function overheadPerElement(record: Buffer, code: number, count: number): number
  * the largest text.
  */
 function textsWeight(bytes: Buffer, from: number, fixedBytes: number, width: number) {
-  noteProgress();
+  noteWork();
   const found = { bytes: 0, count: 0, widest: 0 };
   let entries = 0;
   for (const place = { at: from }; place.at < bytes.length; found.count += 1) {
@@ -118,7 +118,7 @@ function nextText(bytes: Buffer, place: { at: number }): number {
 function entryWeight(bytes: Buffer, from: number, to: number, hasNames: boolean): number {
   let weight = ENTRY.bytes;
   for (let place = { at: from }, isName = true; place.at < to; isName = !isName) {
-    noteProgress();
+    noteWork();
     const start = nextText(bytes, place);
     if (hasNames || !isName) weight += listpackBytes(bytes, start, place.at);
   }

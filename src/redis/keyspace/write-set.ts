@@ -22,6 +22,7 @@
  *   2. No effect puts an already expired value. The key is deleted instead, if it exists (but see `isFromSource`).
  *   3. No effect puts an empty collection, unless its type has `keepsEmpty`.
  */
+import { noteWork, draw } from '../../common/memory/drawing.ts';
 import { type DatabaseMap, FLUSH_KEY, UNSWAPPED } from './database-map.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import type { Collection } from '../types/collection.ts';
@@ -30,7 +31,6 @@ import type { KeyChange } from '../../common/key-change.ts';
 import type { Feature } from '../../common/feature-version.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import type { Prng } from '../../common/util/prng.ts';
-import { noteProgress } from '../../common/progress.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Stamp } from '../../common/time.ts';
 import type { DumpedKeys } from '../migrate/dumped-keys.ts';
@@ -215,6 +215,10 @@ export class WriteSet implements Data, ReadView {
     return this.#effects === undefined ? NOTHING : this.#effects.list();
   }
 
+  get effectCount(): number {
+    return this.#effects?.size ?? 0;
+  }
+
   /** The keys that were found expired. Once reported as gone, they must never reappear (protocol, W4). */
   get expired(): readonly Key[] {
     return this.#expired === undefined ? NOTHING : this.#expired.list();
@@ -357,12 +361,14 @@ export class WriteSet implements Data, ReadView {
 
   /** Looks up a stored key. An expired entry counts as absent. */
   find(key: Key): Entry | undefined {
-    noteProgress();
+    noteWork();
     this.#opened?.write(key);
     const effect = this.#effects?.get(key);
     if (effect !== undefined) return effect.kind === 'put' ? effect : undefined;
     const found = this.#readView.find(key);
-    if (found === undefined || !isGone(found, this.expiredUpTo)) return found;
+    if (found === undefined) return undefined;
+    draw(found.value.length);
+    if (!isGone(found, this.expiredUpTo)) return found;
     (this.#expired ??= new KeyMap<Key>()).set(key, key);
     return undefined;
   }
@@ -567,7 +573,7 @@ export class WriteSet implements Data, ReadView {
   }
 
   #add(effect: Effect): void {
-    noteProgress();
+    draw(effect.kind === 'put' ? effect.value.length : 0);
     checkKnown(effect, this);
     this.#changed?.note(effect);
     const effects = (this.#effects ??= new KeyMap<Effect>());

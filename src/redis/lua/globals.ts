@@ -132,8 +132,8 @@ function chunkOf(source: string): Chunk {
 
 function loaded(run: Run, text: string, name: string): Result {
   if (text.length > LOADED_BYTES_MAX) return [undefined, 'chunk is too long'];
-  run.budget.take(text.length * COMPILED_BYTES_A_BYTE);
-  run.budget.spend(text.length * COMPILED_STEPS_A_BYTE);
+  run.meter.take(text.length * COMPILED_BYTES_A_BYTE);
+  run.meter.spend(text.length * COMPILED_STEPS_A_BYTE);
   const chunk = chunkOf(name);
   try {
     return withinStack(run, () => programOf(text, chunk, globals))(run);
@@ -153,7 +153,7 @@ function load(run: Run, args: readonly Value[]): Result {
     part = first(invoke(run, next))
   ) {
     if (typeof part !== 'string') return [undefined, 'reader function must return a string'];
-    run.budget.take(part.length + 16);
+    run.meter.take(part.length + 16);
     parts.push(part);
   }
   return loaded(run, parts.join(''), args[1] === undefined ? '=(load)' : textAt(run, args, 2));

@@ -9,15 +9,15 @@
  * Lua hashes table and function keys by their addresses, which the model cannot reproduce. With such keys, the array
  * size is plausible, but may differ from a given Lua run.
  */
+import type { Meter } from '../../common/memory/meter.ts';
 import { finalise } from '../../common/util/hash.ts';
-import type { Budget } from './budget.ts';
 
 /** The array part has at most 2^BITS_MAX slots. */
 const BITS_MAX = 26;
 
 const NO_NODE = -1;
 
-/** Examining this many nodes or array slots costs one step of the script's budget. */
+/** Examining this many nodes or array slots costs one step of the script's meter. */
 const LOOKS_A_STEP = 4;
 
 /** ceil(log2(count)) */
@@ -119,9 +119,9 @@ export class Layout {
   }
 
   /** Must be called before any assignment, even of nil, to a key that has no value. */
-  add(key: unknown, budget: Budget): void {
-    if (isIndex(key, this.arraySize) || this.#hasNode(key, budget)) return;
-    while (!isIndex(key, this.arraySize) && !this.#place(key, budget)) this.#rehash(key, budget);
+  add(key: unknown, meter: Meter): void {
+    if (isIndex(key, this.arraySize) || this.#hasNode(key, meter)) return;
+    while (!isIndex(key, this.arraySize) && !this.#place(key, meter)) this.#rehash(key, meter);
   }
 
   /** Must be called after a key has been assigned nil. */
@@ -151,20 +151,20 @@ export class Layout {
     return address & mask;
   }
 
-  #after(node: number, budget: Budget): number {
-    budget.spend(1 / LOOKS_A_STEP);
+  #after(node: number, meter: Meter): number {
+    meter.spend(1 / LOOKS_A_STEP);
     return this.#next[node] ?? NO_NODE;
   }
 
-  #hasNode(key: unknown, budget: Budget): boolean {
+  #hasNode(key: unknown, meter: Meter): boolean {
     if (this.#keys.length === 0) return false;
-    for (let node = this.#mainPositionOf(key); node !== NO_NODE; node = this.#after(node, budget))
+    for (let node = this.#mainPositionOf(key); node !== NO_NODE; node = this.#after(node, meter))
       if (this.#keys[node] === key) return true;
     return false;
   }
 
   /** Inserts a key into the hash part. Returns false if no node is free. */
-  #place(key: unknown, budget: Budget): boolean {
+  #place(key: unknown, meter: Meter): boolean {
     const keys = this.#keys;
     const next = this.#next;
     if (keys.length === 0) return false;
@@ -178,14 +178,14 @@ export class Layout {
     if (this.#free === 0) return false;
     const free = this.#free - 1;
     let before = this.#mainPositionOf(other);
-    next[free] = this.#after(main, budget);
+    next[free] = this.#after(main, meter);
     if (before === main) {
       keys[free] = key;
       next[main] = free;
       return true;
     }
     // The colliding key is not in its own main position, so move it to the free node.
-    while (next[before] !== main) before = this.#after(before, budget);
+    while (next[before] !== main) before = this.#after(before, meter);
     next[before] = free;
     keys[free] = other;
     keys[main] = key;
@@ -194,7 +194,7 @@ export class Layout {
   }
 
   /** Chooses new sizes for both parts, to hold the keys that have a value and the key `added`. */
-  #rehash(added: unknown, budget: Budget): void {
+  #rehash(added: unknown, meter: Meter): void {
     // Integer keys are counted in buckets, by the smallest power of two that is not below them.
     const counts = new Array<number>(BITS_MAX + 1).fill(0);
     let total = 0;
@@ -203,11 +203,11 @@ export class Layout {
       if (isIndex(key, 1 << BITS_MAX)) counts[bitsOf(key)] = (counts[bitsOf(key)] ?? 0) + 1;
     };
     const isThere = (key: unknown): boolean => {
-      budget.spend(1 / LOOKS_A_STEP);
+      meter.spend(1 / LOOKS_A_STEP);
       return this.#has(key);
     };
     const hashed = this.#keys.filter((key) => {
-      budget.spend(1 / LOOKS_A_STEP);
+      meter.spend(1 / LOOKS_A_STEP);
       return this.#isUsed(key);
     });
     const before = this.arraySize;
@@ -221,8 +221,8 @@ export class Layout {
     this.arraySize = size;
     this.#clear(grownSizeOf(total - used));
     for (const key of moved.concat(hashed.reverse())) {
-      budget.spend(1);
-      if (!isIndex(key, size)) this.#place(key, budget);
+      meter.spend(1);
+      if (!isIndex(key, size)) this.#place(key, meter);
     }
   }
 }

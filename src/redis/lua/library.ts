@@ -2,7 +2,7 @@
  * Libraries of functions. The text of a library runs once, and registers functions, which can then be called any number of
  * times:
  *
- *     functionsIn(text) ─► register_function … ─► functions ─► run({ keys, args, budget, call … }) ─► reply
+ *     functionsIn(text) ─► register_function … ─► functions ─► run({ keys, args, meter, call … }) ─► reply
  *
  * Each call has its own execution state, but the library's local variables persist, and are shared by its functions.
  * The library's text runs again, which resets these variables, only if a call needs a coroutine that was lost when an
@@ -10,7 +10,7 @@
  */
 import { invariant } from '../../common/invariant.ts';
 import { Failure } from '../../common/reply.ts';
-import { Budget, Exhausted } from './budget.ts';
+import { Exhausted, scriptMeterOf } from './limits.ts';
 import { libraryGlobals } from './globals.ts';
 import { invoke } from './operators.ts';
 import { type Program, programOf } from './compiler/program.ts';
@@ -73,7 +73,7 @@ export class LibraryFunction {
 }
 
 function registeredBy(program: Program): ReadonlyMap<string, Registered> {
-  const run = runOf({ ...NOBODY, budget: new Budget(LIMITS), seed: 0 }, CHUNK);
+  const run = runOf({ ...NOBODY, meter: scriptMeterOf(LIMITS), seed: 0 }, CHUNK);
   const registered = new Map<string, Registered>();
   run.registered = registered;
   invoke(run, program(run));

@@ -13,6 +13,9 @@ import {
   type Value,
 } from './values.ts';
 
+/** The size of the node that V8 allocates to concatenate two strings. */
+const JOINT_BYTES = 32;
+
 export const isTrue = (value: Value): boolean => value !== undefined && value !== false;
 
 export function numberOf(value: Value): number | undefined {
@@ -63,7 +66,7 @@ const LEVELS_BETWEEN = 10;
 /** Calls a Lua value from a built-in function. */
 export function invoke(run: Run, callee: Value, ...args: readonly Value[]): Result {
   const { site } = run;
-  run.budget.spend(1);
+  run.meter.spend(1);
   // The arguments are on the stack twice.
   const levels = LEVELS_BETWEEN + Math.floor((2 * args.length) / ARGUMENTS_A_LEVEL);
   run.descend(levels);
@@ -169,7 +172,8 @@ export function concat(run: Run, { left, right, whats }: Pair): Value {
   const b = textOf(right);
   if (a !== undefined && b !== undefined) {
     // V8 concatenates lazily: the longer string is copied only when the result is read.
-    run.budget.joinString(Math.min(a.length, b.length), a.length + b.length);
+    run.meter.takeString(a.length + b.length, JOINT_BYTES + Math.min(a.length, b.length));
+    run.meter.read(a.length + b.length);
     return a + b;
   }
   const handler = metaOf(left, '__concat') ?? metaOf(right, '__concat');
@@ -181,7 +185,7 @@ export function concat(run: Run, { left, right, whats }: Pair): Value {
 export function equals(run: Run, left: Value, right: Value): boolean {
   if (typeof left === 'string' && typeof right === 'string') {
     if (left.length !== right.length) return false;
-    run.budget.read(left.length);
+    run.meter.read(left.length);
     return left === right;
   }
   if (left === right) return true;
@@ -194,7 +198,7 @@ export function equals(run: Run, left: Value, right: Value): boolean {
 export function isLess(run: Run, left: Value, right: Value): boolean {
   if (typeof left === 'number' && typeof right === 'number') return left < right;
   if (typeof left === 'string' && typeof right === 'string') {
-    run.budget.read(Math.min(left.length, right.length));
+    run.meter.read(Math.min(left.length, right.length));
     return left < right;
   }
   return ordered(run, '__lt', left, right) ?? refuseOrder(run, left, right);

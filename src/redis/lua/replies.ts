@@ -45,11 +45,11 @@ const LEVELS_A_REPLY = 3;
 const bytesOf = (text: string): string => Buffer.from(text, 'utf8').toString('latin1');
 
 export function valueOf(run: Run, reply: Reply): Value {
-  run.budget.spend(1);
+  run.meter.spend(1);
   if (typeof reply === 'number') return reply;
   if (reply === undefined || reply === NO_LIST) return run.protocol === 3 ? undefined : false;
   if (Buffer.isBuffer(reply)) {
-    run.budget.takeString(reply.length);
+    run.meter.takeString(reply.length);
     return reply.toString('latin1');
   }
   if (reply instanceof Simple) return statusTable(reply === OK ? OK.text : bytesOf(reply.text));
@@ -91,7 +91,7 @@ function valueOfList(run: Run, replies: readonly Reply[]): Table {
 
 function valueOfPairs(run: Run, { entries, isNested }: Pairs): Table {
   const named = entries.map(([name, reply]) => {
-    run.budget.spend(1);
+    run.meter.spend(1);
     return [Buffer.isBuffer(name) ? name : Buffer.from(`${name}`), reply] as const;
   });
   if (run.protocol === 2) return valueOfList(run, isNested ? named : flat<Reply>(named));
@@ -139,16 +139,16 @@ function bigNumberOf(text: string): Reply {
 
 /** A RESP3 verbatim string. Its format is cut or padded to three characters. */
 function verbatimOf(run: Run, format: string, text: string): Reply {
-  run.budget.take(2 * text.length);
+  run.meter.take(2 * text.length);
   const named = `${format.slice(0, 3).padEnd(3)}:${text}`;
   return inThree(`=${named.length}\r\n${named}`, Buffer.from(text, 'latin1'));
 }
 
 /** Converts a script's return value to a reply. `depth` is the number of enclosing replies. */
 export function replyOf(run: Run, value: Value, depth = 0): Reply {
-  run.budget.spend(1);
+  run.meter.spend(1);
   if (typeof value === 'string') {
-    run.budget.take(value.length);
+    run.meter.take(value.length);
     return bytesOfText(value);
   }
   if (typeof value === 'number') return integerOf(value);
@@ -187,7 +187,7 @@ function replyOfTable(run: Run, table: Table, depth: number): Reply {
 function replyOfList(run: Run, table: Table, depth: number): Reply {
   const replies: Reply[] = [];
   for (let at = 1, item = table.get(1); item !== undefined; at += 1, item = table.get(at)) {
-    run.budget.take(16);
+    run.meter.take(16);
     replies.push(replyOf(run, item, depth));
   }
   return replies;

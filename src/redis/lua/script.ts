@@ -1,7 +1,7 @@
 /**
  * Compiles and runs EVAL scripts: Lua 5.1 with the extensions of Valkey 9.1.
  *
- *     compile(text) ─► Script ─► run({ keys, args, budget, call … }) ─► redis.call ─► call ─► … ─► reply
+ *     compile(text) ─► Script ─► run({ keys, args, meter, call … }) ─► redis.call ─► call ─► … ─► reply
  *
  * A compiled script is immutable, so it can be cached and run any number of times. Runs share no state. The caller
  * executes the commands that a script calls: this folder knows nothing of commands, storage or clients.
@@ -12,6 +12,7 @@
  * `cjson.new` is deliberately not implemented.
  * The fields of a table are iterated in insertion order, which differs from their order in Redis.
  */
+import { orMemoryFailure } from '../../common/memory/drawing.ts';
 import { Failure } from '../../common/reply.ts';
 import { globals } from './globals.ts';
 import { type Program, programOf } from './compiler/program.ts';
@@ -77,7 +78,8 @@ export function compile(text: Buffer): Script | Failure {
   const flags = flagsIn(source);
   if (flags instanceof Failure) return flags;
   try {
-    return new Script(sha1(text), flags, programOf(source.replace(FIRST_LINE, ''), CHUNK, globals));
+    const program = orMemoryFailure(() => programOf(source.replace(FIRST_LINE, ''), CHUNK, globals));
+    return program instanceof Failure ? program : new Script(sha1(text), flags, program);
   } catch (error) {
     if (!(error instanceof SyntaxFaultError)) throw error;
     return failureOf(`ERR Error compiling script (new function): ${error.message}`, 'unsupported');

@@ -1,6 +1,7 @@
 /** One run of a script or of a function: what it is called with, and how it ends. */
+import type { Meter } from '../../common/memory/meter.ts';
 import type { Reply } from '../../common/reply.ts';
-import { type Budget, Exhausted } from './budget.ts';
+import { Exhausted } from './limits.ts';
 import { textOf } from './operators.ts';
 import { failureOf, replyOf } from './replies.ts';
 import { strings } from './libraries/strings.ts';
@@ -19,7 +20,7 @@ import {
 export interface Task extends Host {
   readonly keys: readonly Buffer[];
   readonly args: readonly Buffer[];
-  readonly budget: Budget;
+  readonly meter: Meter;
   /** The seed of `math.random`. */
   readonly seed: number;
 }
@@ -36,8 +37,8 @@ export interface Ending {
 export const listOfTexts = (run: Run, words: readonly Buffer[]): Table =>
   new Table(run.words.textsOf(words), words.length);
 
-export const runOf = (host: Host & Pick<Task, 'budget' | 'seed'>, chunk: Chunk): Run =>
-  new Run({ budget: host.budget, host, strings, seed: host.seed, site: { chunk, line: 0, name: '?' } });
+export const runOf = (host: Host & Pick<Task, 'meter' | 'seed'>, chunk: Chunk): Run =>
+  new Run({ meter: host.meter, host, strings, seed: host.seed, site: { chunk, line: 0, name: '?' } });
 
 /**
  * Runs `action`, and converts its result or error to a reply. `name` identifies the script or function in error

@@ -6,9 +6,9 @@
  * Everything that a script can change is in its `Run`, or in tables that were created in this run. Tables that all
  * scripts share are read-only, which `Table.set` enforces. So no state leaks from one script to the next.
  */
+import type { Meter } from '../../common/memory/meter.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Reply } from '../../common/reply.ts';
-import type { Budget } from './budget.ts';
 import { borderOf, grownSizeOf, isIndex, Layout } from './layout.ts';
 import { Words } from './words.ts';
 
@@ -129,7 +129,7 @@ export interface Registered {
 const LEVELS_MAX = 4_000;
 
 export class Run {
-  readonly budget: Budget;
+  readonly meter: Meter;
   readonly host: Host;
   /** `KEYS` and `ARGV`, which functions of libraries do not have. */
   keys: Table | undefined;
@@ -160,8 +160,8 @@ export class Run {
   /** The made-up addresses that `tostring` has given to tables and functions. */
   addresses: Map<Value, string> | undefined;
 
-  constructor(of: Pick<Run, 'budget' | 'host' | 'strings' | 'site' | 'seed'>) {
-    this.budget = of.budget;
+  constructor(of: Pick<Run, 'meter' | 'host' | 'strings' | 'site' | 'seed'>) {
+    this.meter = of.meter;
     this.host = of.host;
     this.strings = of.strings;
     this.site = of.site;
@@ -262,7 +262,7 @@ export class Table {
       if ((value === undefined) !== (items[key - 1] === undefined)) this.#count(key, value);
       items[key - 1] = value;
     } else if (key === items.length + 1 && value !== undefined) {
-      run.budget.take(ITEM_BYTES);
+      run.meter.take(ITEM_BYTES);
       if (key > this.#arraySize) this.#lay(run, key);
       this.#count(key, value);
       items.push(value);
@@ -277,7 +277,7 @@ export class Table {
     else this.#dense = key === this.#dense + 1 ? key : GAPS;
   }
 
-  /** Sets a field without checks, and without charging the budget. Only for built-in tables that no script has seen. */
+  /** Sets a field without checks, and without charging the meter. Only for built-in tables that no script has seen. */
   define(name: string, value: Value): void {
     this.#put(name, value);
   }
@@ -294,7 +294,7 @@ export class Table {
       this.#removed += Number(value === undefined) - Number(before === undefined);
       this.#fields[place] = value;
     } else if (value !== undefined) {
-      run.budget.take(FIELD_BYTES);
+      run.meter.take(FIELD_BYTES);
       this.#put(key, value);
     }
   }
@@ -303,7 +303,7 @@ export class Table {
    * Updates `#layout`, the model of how real Lua would store this table. Must be called before any assignment, even of
    * nil, to an unset key outside the array part.
    */
-  #lay({ budget }: Run, key: Value): void {
+  #lay({ meter }: Run, key: Value): void {
     if (this.#layout === undefined) {
       const names = this.#names;
       if (typeof key !== 'number' && (this.#arraySize === 0 || names.length < this.#hashSize)) return;
@@ -311,14 +311,14 @@ export class Table {
         this.#arraySize = grownSizeOf(key);
         return;
       }
-      budget.take(LAYOUT_BYTES);
+      meter.take(LAYOUT_BYTES);
       const hashed = names.filter((name) => !isIndex(name, this.#arraySize));
       const hashSize = Math.max(this.#hashSize, grownSizeOf(hashed.length));
       // The cast is safe, because the layout is given only keys of this table.
       this.#layout = new Layout(this.#arraySize, hashSize, (each) => this.get(each as Value) !== undefined);
-      for (const name of hashed) if (this.get(name) !== undefined) this.#layout.add(name, budget);
+      for (const name of hashed) if (this.get(name) !== undefined) this.#layout.add(name, meter);
     }
-    this.#layout.add(key, budget);
+    this.#layout.add(key, meter);
     this.#arraySize = this.#layout.arraySize;
   }
 
@@ -384,7 +384,7 @@ export class Table {
       const isItem = place < items.length;
       const value = isItem ? items[place] : this.#fields[place - items.length];
       if (value !== undefined) return [isItem ? place + 1 : this.#names[place - items.length], value];
-      run.budget.spend(0.1);
+      run.meter.spend(0.1);
     }
     return undefined;
   }
@@ -392,7 +392,7 @@ export class Table {
   *entries(run: Run): Generator<readonly [Value, Value]> {
     let entry = this.entryFrom(run, 0);
     while (entry !== undefined) {
-      run.budget.spend(1);
+      run.meter.spend(1);
       yield entry;
       entry = this.entryFrom(run, this.placeAfter(entry[0]));
     }
@@ -405,12 +405,12 @@ export class Table {
  */
 export function chargeSearch(run: Run, table: Table, key: Value): void {
   if (typeof key === 'string' && key.length > HASHED_BYTES_MAX)
-    run.budget.read(key.length * (table.fieldsMax + 1));
+    run.meter.read(key.length * (table.fieldsMax + 1));
 }
 
-/** Creates a table for a script, and charges the budget for it. */
+/** Creates a table for a script, and charges the meter for it. */
 export function newTable(run: Run, items: Value[] = [], arraySize?: number, hashSize?: number): Table {
-  run.budget.take(TABLE_BYTES + ITEM_BYTES * items.length);
+  run.meter.take(TABLE_BYTES + ITEM_BYTES * items.length);
   return new Table(items, arraySize, hashSize);
 }
 

@@ -2,7 +2,7 @@
  * Converts Lua strings to command arguments and back. This conversion is a large part of a short script's run time.
  * Scripts often pass their `KEYS` and `ARGV` on to commands, so the original buffers are reused for those strings.
  */
-import { noteProgress } from '../../common/progress.ts';
+import { noteWork } from '../../common/memory/drawing.ts';
 import { bytesOfText } from '../../common/util/short-copy.ts';
 
 /**
@@ -19,7 +19,7 @@ export class Words {
   textsOf(words: readonly Buffer[]): string[] {
     const texts: string[] = [];
     for (const word of words) {
-      noteProgress();
+      noteWork();
       const text = word.toString('latin1');
       texts.push(text);
       if (this.#known.length === KNOWN_MAX) continue;

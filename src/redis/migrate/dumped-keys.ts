@@ -6,7 +6,7 @@
  * Invariant: versions are never reused. Forgetting a key is safe: without a version, MIGRATE does not delete it.
  */
 import type { Key } from '../../common/ids.ts';
-import { scaledToMemory } from '../../common/memory-limit.ts';
+import { scaledToMemory } from '../../common/memory/limits.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { below, type Prng } from '../../common/util/prng.ts';

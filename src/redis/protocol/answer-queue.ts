@@ -11,7 +11,7 @@
  *
  * Invariants
  *   1. The first entry in the queue is an open ticket. Everything before it has been written.
- *   2. `pending` is the number of open tickets, `requestBytes` the size of their commands, and `heldBytes` the
+ *   2. `pending` is the number of open tickets, `requestBytes` the weight of their commands, and `heldBytes` the
  *      approximate size of the answers in the queue.
  *   3. Whatever is appended gets the next number. Everything with a number below `written` has been written.
  */
@@ -32,7 +32,7 @@ export interface Ticket {
 /** The command of a ticket. */
 interface Sized {
   /** In bytes. */
-  readonly size: number;
+  readonly weight: number;
 }
 
 /** The initial estimate of an answer's size (`usualAnswerBytes`). */
@@ -138,7 +138,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
   defer(protocol: Protocol, command: Command): Ticket {
     const owed = new Owed(this, protocol, command);
     this.pending += 1;
-    this.requestBytes += command.size;
+    this.requestBytes += command.weight;
     this.#append(owed);
     return owed;
   }
@@ -149,7 +149,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
     const { command } = owed;
     invariant(command !== undefined && !owed.known, 'a command is answered once');
     this.pending -= 1;
-    this.requestBytes -= command.size;
+    this.requestBytes -= command.weight;
     this.#settling(command, reply, raw);
 
     owed.know(reply, raw);

@@ -14,6 +14,7 @@ export type Offence = Exclude<Parsed, { kind: 'request' }>;
 
 export function failureOf(offence: Offence): Failure {
   if (offence.kind === 'broken') return new Failure(`ERR ${offence.why}`);
+  if (offence.kind === 'refused') return offence.failure;
   const { why, bytesMaxHere } = offence;
   if (bytesMaxHere === undefined) return new Failure(`LIMIT ${why} is ${faults.LIMIT.text}`, 'limit');
   return fault(
@@ -110,7 +111,7 @@ export class Inbox {
         break;
       }
       commands = lengthened(commands, parsed.request);
-      bytes += parsed.request.size;
+      bytes += parsed.request.weight;
     }
     return commands;
   }

@@ -9,10 +9,12 @@
  * exist, or how long a key may be.
  *
  * Invariants
- *   1. Any bytes give commands, `oversized`, `broken`, or a wait for more. It never throws or loops forever.
+ *   1. Any bytes give commands, `oversized`, `refused`, `broken`, or a wait for more. It never throws or loops forever.
  *   2. Nothing follows `broken`, since the start of the next command is unknown.
  *   3. It never holds more than the longest command and what one read brought in addition.
  */
+import type { Failure } from '../../common/reply.ts';
+import { BUFFER_BYTES, hasRoom, MEASURED_BYTES, memoryFailure } from '../../common/memory/drawing.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { PAYLOAD_BYTES_MAX, VALUE_BYTES_MAX } from '../commands/limits.ts';
 import { isWord } from '../commands/parse/word.ts';
@@ -44,6 +46,8 @@ export interface RequestLimits {
   readonly argumentsMax: number;
   /** The limit for the whole command as a RESP array. */
   readonly commandBytesMax: number;
+  /** Whether a command is refused if the memory has no room for its arguments. */
+  readonly isRefusable?: boolean;
 }
 
 /** The documented request limits. Larger commands get a `LIMIT` error. Only RESTORE may use `payloadBytesMax`. */
@@ -64,6 +68,8 @@ export type Parsed =
    * this server's lower, memory-dependent limit.
    */
   | { readonly kind: 'oversized'; readonly why: string; readonly bytesMaxHere?: number }
+  /** A complete command was skipped, because its arguments do not fit in memory. */
+  | { readonly kind: 'refused'; readonly failure: Failure }
   /** The rest of the stream cannot be read. `why` is the sentence that Redis sends, without its error code. */
   | { readonly kind: 'broken'; readonly why: string };
 
@@ -98,6 +104,15 @@ const MALFORMED = -3;
 /** If a command had more arguments than this, the list of their positions is not kept for the next one. */
 const NOTES_KEPT_MAX = 1_024;
 
+/** So many arguments of a command count as free, which is more than most commands have. */
+const FREE_ARGUMENTS = 16;
+
+/** The heap that the arguments of a command take once it is parsed. */
+const heapBytesOf = (count: number): number => BUFFER_BYTES * Math.max(0, count - FREE_ARGUMENTS);
+
+/** Checking and routing a command takes this many times the heap of its arguments. */
+const ROUTING_FACTOR = 1.25;
+
 export class WireRequest implements Request {
   readonly args: readonly Buffer[];
   /** The size of the command as it was sent, in bytes. */
@@ -114,6 +129,11 @@ export class WireRequest implements Request {
     this.size = size;
     this.#source = source;
     this.#start = start;
+  }
+
+  /** The memory that the command holds until it is answered. */
+  get weight(): number {
+    return this.size + heapBytesOf(this.args.length);
   }
 
   // Computed only when needed: slaves never need it, and a slice costs as much as the rest of the parsing.
@@ -159,9 +179,10 @@ export class RequestParser {
     return this.#window.length;
   }
 
-  /** A lower bound for the size of the unfinished command, from the length headers read so far. */
+  /** A lower bound for the weight of the unfinished command, from the headers read so far. */
   get announced(): number {
-    return this.#announced;
+    if (this.#isSkipping) return 0;
+    return this.#announced + heapBytesOf(this.#missing + this.#noted / 2);
   }
 
   /** Whether the next byte begins a command. */
@@ -270,6 +291,13 @@ export class RequestParser {
 
   #finish(): Parsed {
     const { data, start } = this.#window;
+    const heapBytes = heapBytesOf(this.#noted / 2);
+    if (
+      heapBytes >= MEASURED_BYTES &&
+      this.limits.isRefusable === true &&
+      !hasRoom(0, ROUTING_FACTOR * heapBytes)
+    )
+      return this.#refuse();
     const args = new Array<Buffer>(this.#noted / 2);
     for (let note = 0; note < this.#noted; note += 2) {
       noteProgress();
@@ -281,6 +309,13 @@ export class RequestParser {
     this.#window.useUpTo(start + this.#offset);
     this.#reset();
     return { kind: 'request', request };
+  }
+
+  #refuse(): Parsed {
+    const bytes = this.#offset;
+    this.#window.useUpTo(this.#window.start + bytes);
+    this.#reset();
+    return { kind: 'refused', failure: memoryFailure({ heapBytes: 0, bytes }) };
   }
 
   #reset(): void {

@@ -24,7 +24,7 @@
  *   5. If a peer announces a message but never publishes or cancels it, its local subscribers are disconnected.
  */
 import { KeyMap } from '../../common/util/key-map.ts';
-import { scaledToMemory } from '../../common/memory-limit.ts';
+import { scaledToMemory } from '../../common/memory/limits.ts';
 import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Clock } from '../../common/runner.ts';

@@ -4,8 +4,8 @@
  * Readers are generators that pause when they have consumed the current chunk, and continue after the next `push`. So
  * memory use is bounded by the largest single read.
  */
+import { noteWork } from '../../common/memory/drawing.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import { noteProgress } from '../../common/progress.ts';
 import { Crc64 } from './crc64.ts';
 
 /** A parser that yields whenever it needs more input. */
@@ -57,7 +57,7 @@ export class Arrivals {
   }
 
   *byte(): Reading<number> {
-    noteProgress();
+    noteWork();
     while (this.isEmpty) yield;
     this.#taken += 1;
     return this.#chunk[this.#taken - 1] as number; // The loop has waited for a byte.

@@ -8,8 +8,8 @@
  *
  * A repeat may overlap its own output: with a distance of one, it produces a run of one byte.
  */
+import { noteWork } from '../../common/memory/drawing.ts';
 import { allocate } from '../../common/util/large-buffers.ts';
-import { noteProgress } from '../../common/progress.ts';
 import { roomFor } from '../../common/util/short-copy.ts';
 import { SLICE_BYTES } from '../../common/util/slices.ts';
 
@@ -36,7 +36,7 @@ function expandedInto(room: Buffer, packed: Buffer): Buffer | undefined {
   let from = 0;
   let to = 0;
   while (from < packed.length) {
-    noteProgress();
+    noteWork();
     const head = byteAt(packed, from);
     from += 1;
     if (head <= PLAIN_MAX) {

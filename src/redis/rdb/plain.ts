@@ -9,9 +9,9 @@
  * The input for a collection is its record (Piazza's serialized form). It is transcoded directly, without an object for
  * each item, because there may be millions of items.
  */
+import { noteWork } from '../../common/memory/drawing.ts';
 import { HEAD_BYTES, type Layout, textAt } from '../keyspace/record.ts';
 import { invariant } from '../../common/invariant.ts';
-import { noteProgress } from '../../common/progress.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../common/util/short-copy.ts';
 
@@ -143,7 +143,7 @@ function putTexts(bytes: Buffer, from: number, record: Buffer): Put {
     // Short texts have the same encoding in a record and in a dump, so runs of them are copied at once.
     const first = place.at;
     for (let length = record[first] ?? SHORT; length < SHORT; length = record[place.at] ?? SHORT) {
-      noteProgress();
+      noteWork();
       place.at += 1 + length;
       count += 1;
     }
@@ -156,7 +156,7 @@ function putTexts(bytes: Buffer, from: number, record: Buffer): Put {
 }
 
 export function wholeTextAt(record: Buffer, place: { at: number }): Buffer {
-  noteProgress();
+  noteWork();
   const text = textAt(record, place);
   invariant(text !== undefined, 'a record is whole');
   return text;

@@ -8,7 +8,7 @@
  *
  * The forms on the right occur only for strings. Lengths are big-endian, and integers little-endian.
  */
-import { noteProgress } from '../../common/progress.ts';
+import { noteWork } from '../../common/memory/drawing.ts';
 import type { Arrivals, Reading } from './arrivals.ts';
 import { damaged, type DumpError } from './dump-error.ts';
 import { expanded } from './lzf.ts';
@@ -77,7 +77,7 @@ export function shortStrings(
   while (count < most) {
     const length = rest[end] ?? BITS_64;
     if (length >= SHORT || end + length >= rest.length) break;
-    noteProgress();
+    noteWork();
     end += 1 + length;
     count += 1;
   }

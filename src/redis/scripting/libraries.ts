@@ -6,6 +6,8 @@
  *
  * A library's variables are not replicated. They live in each process for as long as the library's text stays the same.
  */
+import { isLimit } from '../../common/fault.ts';
+import { hasRoom, MEASURED_BYTES, memoryFailure, orMemoryFailure } from '../../common/memory/drawing.ts';
 import { Failure } from '../../common/reply.ts';
 import { echoing } from '../commands/errors.ts';
 import { functionsIn, type LibraryFunction } from '../lua/library.ts';
@@ -17,6 +19,8 @@ export interface Library {
   /** The source, with one character per byte. */
   readonly text: string;
   readonly functions: readonly LibraryFunction[];
+  /** Whether this server lacked the memory to compile the library, so that `functions` is empty. */
+  readonly lacksMemory?: boolean;
 }
 
 export type LibrariesChange =
@@ -38,6 +42,9 @@ const FUNCTIONS_MAX = 100_000;
 /** Limited because each change stores and sends all libraries, so loading them one by one takes quadratic time. */
 const LIBRARIES_MAX = 1_000;
 
+/** The heap that a byte of ordinary code takes when it is compiled. */
+const COMPILED_BYTES_A_BYTE = 30;
+
 const tooLong = new Failure(`ERR all libraries together can have at most ${LIBRARIES_BYTES_MAX} bytes`);
 const tooMany = new Failure(`ERR all libraries together can have at most ${FUNCTIONS_MAX} functions`);
 const tooManyLibraries = new Failure(`ERR there can be at most ${LIBRARIES_MAX} libraries`);
@@ -46,6 +53,8 @@ const notFound = new Failure('ERR Library not found');
 /** Compares the whole text, since Redis has no error code for a missing library. */
 export const isLibraryNotFound = ({ code, message }: { code: string; message: string }): boolean =>
   `${code} ${message}` === notFound.text;
+
+const bytesOf = (texts: readonly string[]): number => texts.reduce((sum, { length }) => sum + length, 0);
 
 export class Libraries {
   readonly all: ReadonlyMap<string, Library>;
@@ -86,7 +95,7 @@ export class Libraries {
     const joined = new Libraries([...this.all.values(), ...added]);
     if (joined.all.size > LIBRARIES_MAX) return tooManyLibraries;
     if (joined.functionCount > FUNCTIONS_MAX) return tooMany;
-    return joined.texts.reduce((sum, { length }) => sum + length, 0) > LIBRARIES_BYTES_MAX ? tooLong : joined;
+    return bytesOf(joined.texts) > LIBRARIES_BYTES_MAX ? tooLong : joined;
   }
 }
 
@@ -127,7 +136,10 @@ function loaded(libraries: Libraries, text: string, isReplacing: boolean): Libra
   if (!isReplacing && libraries.all.has(name)) return echoing(`ERR Library '${name}' already exists`);
   // Applications reload their libraries at every start. Identical code is not a change, and is not propagated.
   if (libraries.all.get(name)?.text === text) return libraries;
-  const functions = functionsIn(codeOf(text));
+  // Every server keeps all libraries compiled, beside its other work. So they must fit here a second time.
+  const compiledBytes = COMPILED_BYTES_A_BYTE * bytesOf([text, ...libraries.without(name).texts]);
+  if (compiledBytes >= MEASURED_BYTES && !hasRoom(0, compiledBytes)) return memoryFailure();
+  const functions = orMemoryFailure(() => functionsIn(codeOf(text)));
   if (functions instanceof Failure) return functions;
   if (functions.length === 0) return new Failure('ERR No functions registered');
   return libraries.without(name).with([{ name, text, functions }]);
@@ -182,10 +194,23 @@ export function librariesFrom(texts: readonly string[] = [], known = noLibraries
   return new Libraries(texts.map((text) => old.get(text) ?? heardOf(text)));
 }
 
+/**
+ * Compiles the libraries for which memory was lacking.
+ * @throws OutOfMemory within a command, if it still is.
+ */
+export function compiledAgain(libraries: Libraries): Libraries {
+  const all = [...libraries.all.values()];
+  if (!all.some(({ lacksMemory }) => lacksMemory)) return libraries;
+  return new Libraries(
+    all.map((library) => (library.lacksMemory === true ? heardOf(library.text) : library)),
+  );
+}
+
 function heardOf(text: string): Library {
   const name = libraryNameIn(text);
-  const functions = functionsIn(codeOf(text));
+  const functions = orMemoryFailure(() => functionsIn(codeOf(text)));
   return {
+    lacksMemory: functions instanceof Failure && isLimit(functions),
     name: name instanceof Failure ? text : name,
     text,
     functions: functions instanceof Failure ? [] : functions,

@@ -2,6 +2,7 @@
  * A read-only view of a hash or JSON document. Searches run as generators that yield to let other commands run
  * (`work.ts`). Those commands may change the document, so a view must not be used after a yield.
  */
+import type { Meter } from '../../common/memory/meter.ts';
 import type { Node } from '../types/json/document/node.ts';
 import type { Packed } from '../keyspace/packed.ts';
 
@@ -23,6 +24,8 @@ export interface JsonDocument {
    * @throws Refusal if the paths evaluated on this document match too much data or take too long.
    */
   select(path: string): readonly Node[];
+  /** Counts the nodes that `select` finds, and the values that are made of them. */
+  readonly meter: Meter;
 }
 
 export type SearchDocument = HashDocument | JsonDocument;

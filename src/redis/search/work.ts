@@ -3,7 +3,7 @@
  * whether to serve other clients first. So the same code can run in time slices or, in a transaction, without
  * interruption.
  */
-import { noteProgress } from '../../common/progress.ts';
+import { noteWork } from '../../common/memory/drawing.ts';
 
 export type Work<Result = void> = Generator<undefined, Result, undefined>;
 
@@ -16,7 +16,7 @@ export function advance<Result>(
   isLate: () => boolean,
 ): IteratorResult<undefined, Result> {
   while (true) {
-    noteProgress();
+    noteWork();
     const step = work.next();
     if (step.done === true || isLate()) return step;
   }

@@ -4,9 +4,9 @@
  * A collection that Redis would keep in a compact encoding is returned in one reply, whatever the cursor and the count.
  * Otherwise elements are returned in the order of their names' checksums, and the cursor is the next checksum.
  */
+import { noteWork } from '../../common/memory/drawing.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import { noteProgress } from '../../common/progress.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { matcherOf } from '../commands/glob.ts';
 import { elementScanOptionsOf, type ScanOptions } from '../commands/parse/scan-options.ts';
@@ -53,7 +53,7 @@ function pageOf<Item>(elements: Scanned<Item>, options: ScanOptions, rowOf: RowO
   do {
     const { next, items } = elements.part({ from, count: Math.min(left, PART_ELEMENTS) });
     for (const item of items) {
-      noteProgress();
+      noteWork();
       const row = rowOf(item);
       if (!matches(row[0].toString('latin1'))) continue;
       addAll(found, options.isNamesOnly ? [row[0]] : row);

@@ -1,7 +1,7 @@
 /** Limits the bytes that a command may collect in memory for its reply, or for a result that it stores. */
-import { OR_LESS, scaledToMemory } from '../../common/memory-limit.ts';
+import { Meter } from '../../common/memory/meter.ts';
+import { OR_LESS, scaledToMemory } from '../../common/memory/limits.ts';
 import { fault } from '../../common/fault.ts';
-import { noteProgress } from '../../common/progress.ts';
 import { Refusal } from '../keyspace/refusal.ts';
 
 export const answerBytesMax = (): number => scaledToMemory(512 << 20);
@@ -25,12 +25,13 @@ export function checkCount(count: number): void {
   if (count * ELEMENT_BYTES > answerBytesMax()) throw TOO_LONG_AN_ANSWER;
 }
 
+const errorOf = (): Error => TOO_LONG_AN_ANSWER;
+
 /** Counts what a command has collected, and throws a `Refusal` when the limit is exceeded. */
 export class Gathering {
   /** The bytes of the texts, without the overhead per element. */
   bytes = 0;
-  #count = 0;
-  readonly #bytesMax = answerBytesMax();
+  readonly #meter = new Meter({ bytes: answerBytesMax(), errorOf });
 
   /** `count`: how many elements there will be, if that is known. */
   constructor(count = 0) {
@@ -39,9 +40,7 @@ export class Gathering {
 
   /** Counts `bytes` more bytes, and `count` elements that have not been counted yet. */
   add(bytes: number, count = 0): void {
-    noteProgress();
     this.bytes += bytes;
-    this.#count += count;
-    if (this.bytes + this.#count * ELEMENT_BYTES > this.#bytesMax) throw TOO_LONG_AN_ANSWER;
+    this.#meter.take(count * ELEMENT_BYTES, bytes);
   }
 }

@@ -1,7 +1,7 @@
 /** Random elements of a collection, for HRANDFIELD, SRANDMEMBER, SPOP and ZRANDMEMBER. */
+import { noteWork } from '../../common/memory/drawing.ts';
 import { fault } from '../../common/fault.ts';
 import { below, type Prng } from '../../common/util/prng.ts';
-import { noteProgress } from '../../common/progress.ts';
 import { Failure } from '../../common/reply.ts';
 import { notAnInteger } from '../commands/errors.ts';
 import { INTEGER_MAX, INTEGER_MIN, integerOf } from '../commands/parse/integer.ts';
@@ -51,7 +51,7 @@ export function chosenFrom<T extends Listable>(
   // longer, and takes the range's last index if the drawn one is already chosen.
   const places = new Set<number>();
   for (let last = length - wanted; last < length; last += 1) {
-    noteProgress();
+    noteWork();
     const place = below(random, last + 1);
     places.add(places.has(place) ? last : place);
   }
@@ -59,7 +59,7 @@ export function chosenFrom<T extends Listable>(
 }
 
 function inOrder(one: number, other: number): number {
-  noteProgress();
+  noteWork();
   return one - other;
 }
 

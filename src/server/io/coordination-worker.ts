@@ -4,11 +4,10 @@
  */
 import { parentPort, workerData } from 'node:worker_threads';
 
-import { limitMemoryTo } from '../../common/memory-limit.ts';
+import { openMemoryAccount } from '../../common/memory/io/process-memory.ts';
 import { Bug, invariant, unreachable } from '../../common/invariant.ts';
 import { collectRegularly } from '../../common/io/garbage.ts';
 import type { Ending } from '../../common/io/process.ts';
-import { memoryLimitBytes } from '../../common/io/resources.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import {
   type CoordinationServer,
@@ -143,7 +142,7 @@ function serve(server: CoordinationServer): void {
   }, FACTS_EVERY_MS);
 }
 
-limitMemoryTo(memoryLimitBytes);
+openMemoryAccount(config.memoryLimitBytes);
 watchLateness();
 collectRegularly();
 const log = config.coordination.length <= 1 ? withQuietStart(logOf(config)) : logOf(config);

@@ -3,7 +3,7 @@
  * ends.
  */
 import { isLfu } from '../../common/maxmemory.ts';
-import { scaledToMemory } from '../../common/memory-limit.ts';
+import { scaledToMemory } from '../../common/memory/limits.ts';
 import type { Instant } from '../../common/time.ts';
 import { fnv1a } from '../../common/util/hash.ts';
 import type { Extras } from '../../redis/commands/piazza/elsewhere.ts';

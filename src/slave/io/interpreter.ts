@@ -1,6 +1,4 @@
-/** Creates a slave's script interpreter, with the real clocks and heap, and with the slave's log for `redis.log`. */
-import { getHeapStatistics } from 'node:v8';
-
+/** Creates a slave's script interpreter, with the real clocks, and with the slave's log for `redis.log`. */
 import { now, threadClock } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
 import { Interpreter } from '../../redis/scripting/interpreter.ts';
@@ -14,16 +12,10 @@ export function interpreterFor(log: Log): Interpreter {
   return new Interpreter({
     clock: now,
     processorMs: threadClock(),
-    usedBytes,
     steps: Infinity,
     log: (level, text) => {
       const levels = own.threshold?.isVerbose === true ? VERBOSE_LEVELS : LEVELS;
       own[levels[level] ?? 'info'](text);
     },
   });
-}
-
-function usedBytes(): number {
-  const { used_heap_size: heap, external_memory: buffers } = getHeapStatistics();
-  return heap + buffers;
 }

@@ -7,7 +7,7 @@
  * Meanwhile it repeats an old acknowledgement, so that the owner does not time out (`sender.ts`). The slave does not
  * declare itself busy to the whole cluster (B2), since it serves its other partitions normally.
  */
-import { scaledToMemory } from '../../common/memory-limit.ts';
+import { scaledToMemory } from '../../common/memory/limits.ts';
 import { CHECKPOINT_BYTES } from '../replication/checkpointer.ts';
 import { type Host, learningOf, type Replica } from '../replication/replica.ts';
 import { hasFullMemtable } from '../write-stall.ts';

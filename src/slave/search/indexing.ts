@@ -23,7 +23,6 @@ import { noteRecord, type TableIndexes } from './table-indexes.ts';
 export const searchStateOf = (state: State): SearchState =>
   (state.search ??= new SearchState({
     clock: state.config.scripts.clock,
-    isHeapFull: () => state.config.isHeapFull?.() === true,
     sliceSteps: state.host.limits.search.sliceSteps,
   }));
 

@@ -20,7 +20,7 @@ import { sendable } from '../../redis/commands/reply-size.ts';
 import { fault } from '../../common/fault.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';
 import type { Instant } from '../../common/time.ts';
-import type { ListPart } from '../../redis/session/gathering.ts';
+import type { ListPart } from '../../redis/session/reply-assembly.ts';
 import type { State } from '../state.ts';
 import { unlessDamaged } from './damage-replies.ts';
 import { evaluate } from './evaluation.ts';

@@ -7,7 +7,7 @@ import type { Client } from './client.ts';
 import { partOf, leasedBy } from './long-answers.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import { encodeReply, type Protocol } from '../../redis/protocol/writer.ts';
-import { Gathering } from '../../redis/session/gathering.ts';
+import { ReplyAssembly } from '../../redis/session/reply-assembly.ts';
 import type { State } from '../state.ts';
 
 interface Host {
@@ -19,7 +19,7 @@ interface Host {
 export class ReplyParts {
   readonly #host: Host;
   readonly #state: State;
-  readonly #gathering = new Gathering();
+  readonly #assembly = new ReplyAssembly();
 
   constructor(host: Host) {
     this.#host = host;
@@ -41,7 +41,7 @@ export class ReplyParts {
 
   /** Sends a long answer as one reply, reading one part per event-loop turn. */
   giveWhole(name: string, protocol: Protocol, response: Ticket): void {
-    this.#gathering.begin((from, hear) => {
+    this.#assembly.begin((from, hear) => {
       this.#host.atTurnEnd(() => {
         const part = partOf(this.#state, name, from, this.#host.now());
         hear(part instanceof Failure ? part : { ...part, list: encodeReply(part.list, protocol) });

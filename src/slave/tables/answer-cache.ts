@@ -14,7 +14,7 @@
  */
 import { copyOfPart, putBytes, putText } from '../../common/util/short-copy.ts';
 import { fnv1aOfBytes } from '../../common/util/hash.ts';
-import { scaledToMemory } from '../../common/memory-limit.ts';
+import { scaledToMemory } from '../../common/memory/limits.ts';
 import { databaseOf, type Key, type Slot } from '../../common/ids.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
 import { SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';

@@ -12,7 +12,7 @@
  */
 import type { Key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { scaledToMemory } from '../../common/memory-limit.ts';
+import { scaledToMemory } from '../../common/memory/limits.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';

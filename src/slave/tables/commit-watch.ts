@@ -5,7 +5,7 @@
  * checkpoints, so that large values do not get a slave declared dead.
  */
 import { emptyHistogram, observe } from '../../common/histogram.ts';
-import { scaledToMemory } from '../../common/memory-limit.ts';
+import { scaledToMemory } from '../../common/memory/limits.ts';
 import { bytesText } from '../../common/text/amounts.ts';
 import { Deque } from '../../common/util/deque.ts';
 import { after, type Instant, later, LONG_AGO, sooner } from '../../common/time.ts';

@@ -138,7 +138,7 @@ export class StreamReader {
     while (!this.#queues.isFull || this.#isInMulti) {
       const parsed = this.#parser.next();
       if (parsed === undefined) return { kind: 'hungry' };
-      if (parsed.kind !== 'request') throw this.#damaged(parsed.why);
+      if (parsed.kind !== 'request') throw this.#damaged('why' in parsed ? parsed.why : parsed.failure.text);
       // Detects an inline command, which is shorter than its RESP array. No server replicates inline commands.
       if (parsed.request.raw.length !== parsed.request.size)
         throw this.#damaged('it has text that is not a command');

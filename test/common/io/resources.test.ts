@@ -1,6 +1,11 @@
 import { expect } from 'chai';
 
-import { hardLimitV1, residentBytes, resourcesOf } from '../../../src/common/io/resources.ts';
+import {
+  hardLimitV1,
+  residentBytes,
+  resourcesOf,
+  inheritedLimitV2,
+} from '../../../src/common/io/resources.ts';
 
 describe('the memory of a process', () => {
   it('is the last known one while no file can be opened', () => {
@@ -25,6 +30,24 @@ describe('the memory of a process', () => {
     expect(limitWith(v1, '/sys/fs/cgroup/memory/docker/abc')).to.equal(2 ** 31);
     expect(limitWith(v1, '/sys/fs/cgroup/memory')).to.equal(2 ** 31);
     expect(limitWith('0::/user.slice\n', '/sys/fs/cgroup/memory')).to.equal(undefined);
+  });
+
+  it('is limited by the lowest limit among its groups under cgroup v2', () => {
+    const limitWith = (group: string, limits: Record<string, string>) =>
+      inheritedLimitV2((path) =>
+        path === '/proc/self/cgroup'
+          ? `0::${group}\n`
+          : limits[path.slice('/sys/fs/cgroup'.length, -'memory.max'.length)],
+      );
+    const slice = {
+      '/a.slice/': '1073741824\n',
+      '/a.slice/b.slice/': '2147483648\n',
+      '/a.slice/b.slice/c.service/': 'max\n',
+    };
+    expect(limitWith('/a.slice/b.slice/c.service', slice)).to.equal(2 ** 30);
+    expect(limitWith('/', { '/': '536870912\n' })).to.equal(2 ** 29);
+    expect(limitWith('/user.slice', { '/user.slice/': 'max\n' })).to.equal(undefined);
+    expect(limitWith('/../other', { '/': '536870912\n' })).to.equal(undefined);
   });
 
   it('is reported without the mapped pages of files, of which the program itself has many megabytes', function () {

@@ -1,7 +1,7 @@
 /** Values just above the 16 MiB of earlier versions, and strings that are longer than any value. */
 import { expect } from 'chai';
 
-import { limitMemoryTo } from '../../../src/common/memory-limit.ts';
+import { limitMemoryTo } from '../../../src/common/memory/limits.ts';
 import type { Reply } from '../../../src/common/reply.ts';
 import { argsOf, expectTalk, Model, textOf } from '../types/model.ts';
 

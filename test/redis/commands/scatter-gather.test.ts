@@ -7,7 +7,7 @@ import { flush } from '../../../src/redis/types/generic/flush-command.ts';
 import { matchesExactly } from '../../../src/redis/commands/glob.ts';
 import { ScanBook } from '../../../src/redis/commands/scan-book.ts';
 import { fault, uncertain } from '../../../src/common/fault.ts';
-import { limitMemoryTo } from '../../../src/common/memory-limit.ts';
+import { limitMemoryTo } from '../../../src/common/memory/limits.ts';
 import { key, type Key, keyBytes } from '../../../src/common/ids.ts';
 import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';

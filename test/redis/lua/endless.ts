@@ -14,7 +14,7 @@ export const endless: readonly string[] = [
   `local s = "x" ${FOREVER} s = s .. s end`,
   `local s = "" ${FOREVER} s = s .. "x" end`,
   `${LONG}${FOREVER} local t = s .. "y" if t:byte(5) == 0 then return end end`,
-  // What a script catches is an error of its own. The end of its budget is not.
+  // What a script catches is an error of its own. An exceeded limit is not.
   `${FOREVER} pcall(error) end`,
   `${FOREVER} pcall(function() ${FOREVER} end end) end`,
   `${FOREVER} xpcall(function() ${FOREVER} end end, function() return 1 end) end`,

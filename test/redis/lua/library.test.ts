@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
+import { scriptMeterOf } from '../../../src/redis/lua/limits.ts';
 import { Failure } from '../../../src/common/reply.ts';
-import { Budget } from '../../../src/redis/lua/budget.ts';
 import { functionsIn, type LibraryFunction } from '../../../src/redis/lua/library.ts';
 import { limits, taskOf } from './scene.ts';
 
@@ -22,10 +22,10 @@ describe('a coroutine that a library keeps', () => {
     expect([7, 8, 9].map((reply) => f.run(taskOf({ call: () => reply })).reply)).to.deep.equal([7, 8, 9]);
   });
 
-  it('spends the budget of that run, and is dead when that has ended it', () => {
+  it('spends the meter of that run, and is dead when that has ended it', () => {
     const f = resuming('coroutine.yield(1) for i = 1, 1e5 do end return 2');
     expect(f.run(taskOf()).reply).to.equal(1);
-    expect(f.run(taskOf({ budget: new Budget({ ...limits, steps: 5_000 }) })).cause).to.equal('limit');
+    expect(f.run(taskOf({ meter: scriptMeterOf({ ...limits, steps: 5_000 }) })).cause).to.equal('limit');
     expect(f.run(taskOf()).reply).to.have.property('text').that.includes('cannot resume dead coroutine');
   });
 });

@@ -2,7 +2,7 @@
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import { commandOf } from '../../../src/redis/commands/registry.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
-import { Budget, type Limits } from '../../../src/redis/lua/budget.ts';
+import { type Limits, scriptMeterOf } from '../../../src/redis/lua/limits.ts';
 import { compile } from '../../../src/redis/lua/script.ts';
 import type { Ending, Task } from '../../../src/redis/lua/task.ts';
 import { encodeReply } from '../../../src/redis/protocol/writer.ts';
@@ -38,7 +38,7 @@ export function taskOf(change: Partial<Task> = {}): Task {
   return {
     keys: bytesOf(KEYS),
     args: bytesOf(ARGS),
-    budget: new Budget(limits),
+    meter: scriptMeterOf(limits),
     seed: 0,
     call: caller(new Model()),
     mayCall: (args) => (commandOf(args[0] ?? Buffer.alloc(0)) === undefined ? undefined : true),

@@ -8,8 +8,8 @@ import { RespWriter } from '../../../src/redis/protocol/writer.ts';
 function queue() {
   const writer = new RespWriter();
   const settled: number[] = [];
-  const answers = new AnswerQueue(writer, ({ size }) => {
-    settled.push(size);
+  const answers = new AnswerQueue(writer, ({ weight }) => {
+    settled.push(weight);
   });
   return { answers, settled, written: () => Buffer.concat(writer.take()).toString() };
 }
@@ -24,8 +24,8 @@ describe('answer queue', () => {
   it('lets go of a command whose answer waits behind another', () => {
     const { answers } = queue();
     const measured: number[] = [];
-    answers.onMeasured = ({ size }) => measured.push(size);
-    const [first, second] = [answers.defer(2, { size: 1 }), answers.defer(2, { size: 2 })];
+    answers.onMeasured = ({ weight }) => measured.push(weight);
+    const [first, second] = [answers.defer(2, { weight: 1 }), answers.defer(2, { weight: 2 })];
     second.answer(OK);
     expect(second).to.include({ command: undefined });
     first.answer(OK);
@@ -35,9 +35,9 @@ describe('answer queue', () => {
   it('writes late answers in the order of their commands', () => {
     const { answers, written } = queue();
     const [first, second, third] = [
-      answers.defer(2, { size: 1 }),
-      answers.defer(2, { size: 1 }),
-      answers.defer(2, { size: 1 }),
+      answers.defer(2, { weight: 1 }),
+      answers.defer(2, { weight: 1 }),
+      answers.defer(2, { weight: 1 }),
     ];
     third.answer(3);
     first.answer(1);
@@ -49,14 +49,14 @@ describe('answer queue', () => {
   it('lets a message overtake what is owed, where nobody takes it for an answer', () => {
     const { answers, written } = queue();
     const message = Buffer.from('>1\r\n:0\r\n');
-    const ticket = answers.defer(3, { size: 1 });
+    const ticket = answers.defer(3, { weight: 1 });
     expect([answers.written, answers.next]).to.deep.equal([0, 1]);
     expect(answers.overtake(message)).to.equal(true);
     expect([answers.written, answers.next], 'it is no answer').to.deep.equal([0, 1]);
     ticket.answer(1);
     expect(written()).to.equal('>1\r\n:0\r\n:1\r\n');
     expect([answers.written, answers.next]).to.deep.equal([1, 1]);
-    answers.defer(2, { size: 1 });
+    answers.defer(2, { weight: 1 });
     expect(answers.overtake(message)).to.equal(false);
     expect(written()).to.equal('');
   });
@@ -64,7 +64,7 @@ describe('answer queue', () => {
   it('begins anew after everything was answered', () => {
     const { answers, written } = queue();
     for (const value of [1, 2, 3]) {
-      const ticket = answers.defer(2, { size: 1 });
+      const ticket = answers.defer(2, { weight: 1 });
       answers.reply(0, 2);
       ticket.answer(value);
     }
@@ -73,7 +73,7 @@ describe('answer queue', () => {
 
   it('holds what is known behind what is not', () => {
     const { answers, written } = queue();
-    const ticket = answers.defer(2, { size: 10 });
+    const ticket = answers.defer(2, { weight: 10 });
     answers.reply(2, 2);
     answers.replyRaw(Buffer.from(':3\r\n'));
     expect(written()).to.equal('');
@@ -89,8 +89,8 @@ describe('answer queue', () => {
 
   it('answers in the protocol that was spoken when the command came', () => {
     const { answers, written } = queue();
-    const before = answers.defer(2, { size: 1 });
-    const after = answers.defer(3, { size: 1 });
+    const before = answers.defer(2, { weight: 1 });
+    const after = answers.defer(3, { weight: 1 });
     after.answer(undefined);
     before.answer(undefined);
     expect(written()).to.equal('$-1\r\n_\r\n');
@@ -98,15 +98,15 @@ describe('answer queue', () => {
 
   it('tells what each settled command weighed', () => {
     const { answers, settled } = queue();
-    const first = answers.defer(2, { size: 100 });
-    answers.defer(2, { size: 7 }).answer(OK);
+    const first = answers.defer(2, { weight: 100 });
+    answers.defer(2, { weight: 7 }).answer(OK);
     first.answer(OK);
     expect(settled).to.deep.equal([7, 100]);
   });
 
   it('ignores answers once it is closed', () => {
     const { answers, settled, written } = queue();
-    const ticket = answers.defer(2, { size: 1 });
+    const ticket = answers.defer(2, { weight: 1 });
     answers.close();
     ticket.answer(OK);
     expect([written(), settled.length, answers.pending]).to.deep.equal(['', 0, 0]);
@@ -114,7 +114,7 @@ describe('answer queue', () => {
 
   it('takes a second answer to one command for the mistake that it is', () => {
     const { answers } = queue();
-    const ticket = answers.defer(2, { size: 1 });
+    const ticket = answers.defer(2, { weight: 1 });
     ticket.answer(OK);
     expect(() => {
       ticket.answer(OK);

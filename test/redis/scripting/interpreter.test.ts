@@ -1,6 +1,7 @@
 /** Scripts as parts of a write set. What the language itself does is in `test/redis/lua`. */
 import { expect } from 'chai';
 
+import { withMemory } from '../../support/fakes/hand-memory.ts';
 import { fault } from '../../../src/common/fault.ts';
 import { keyIn, type Key } from '../../../src/common/ids.ts';
 import { stamp } from '../../../src/common/time.ts';
@@ -131,11 +132,12 @@ describe('a script', () => {
 
   it('may leave any amount of garbage, but not keep it', () => {
     const text = "for i = 1, 40 do local s = ('x'):rep(10000000 + i) end return 1";
-    const withHeap = (growth: number) => {
-      let used = 0;
-      const options = { clock: () => 0, log: () => undefined, usedBytes: () => (used += growth) };
-      return run(text, {}, { scripts: new Interpreter(options).within(200) }).reply;
-    };
+    const withHeap = (growth: number) =>
+      withMemory((memory) => {
+        memory.growthBytes = growth;
+        const scripts = new Interpreter({ clock: () => 0, log: () => undefined }).within(200);
+        return run(text, {}, { scripts }).reply;
+      });
     expect([withHeap(0), withHeap(250 << 20)]).to.deep.equal(['1', 'ERR the script takes too much memory']);
   });
 

@@ -21,7 +21,7 @@ export function searchModel(bytesMax = Infinity): Model {
       throw error;
     },
   });
-  const state = new SearchState({ clock: () => model.now, sliceSteps: Infinity, isHeapFull: () => false });
+  const state = new SearchState({ clock: () => model.now, sliceSteps: Infinity });
   const host = { state, indexesFor: () => indexes, isTentative: () => false };
   const evaluate = model.evaluate.bind(model);
   return Object.assign(model, {

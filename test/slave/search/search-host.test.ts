@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { MIB, withMemory } from '../../support/fakes/hand-memory.ts';
 import { changedByAll } from '../../../src/redis/users/rules.ts';
 import { NO_RULES, userWith } from '../../../src/redis/users/user.ts';
 import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
@@ -97,9 +98,11 @@ describe('a search', () => {
     const slave = indexed(200);
     const client = slave.client();
     client.say('FT.AGGREGATE i * LOAD *');
-    slave.state.config.isHeapFull = () => true;
     slave.slave.bench.lookMs = 10;
-    expect(slave.hear(client, 1)[0]).to.match(/^-LIMIT .*free memory/);
+    withMemory((memory) => {
+      memory.liveHeapBytes = 400 * MIB;
+      expect(slave.hear(client, 1)[0]).to.match(/^-LIMIT .*holds the memory/);
+    });
     expect(slave.state.search.pool.bytes).to.equal(0);
   });
 

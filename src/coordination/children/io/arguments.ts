@@ -3,7 +3,7 @@
  *
  * The slaves inherit neither this server's environment settings nor its config file (see `supervisor.ts`), so shared
  * settings are passed explicitly: the bind address, the zone, the secret, the TLS certificate, the log format, the kind
- * of sockets, the Sentinel names, and whether `FLUSHALL` is allowed.
+ * of sockets, the memory limit, the Sentinel names, and whether `FLUSHALL` is allowed.
  */
 import { networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
@@ -17,6 +17,7 @@ export function childArguments({
   logLevel,
   allowFlush,
   sockets,
+  memoryLimitBytes,
   secretFile,
   protectedMode,
   tlsCert,
@@ -29,6 +30,7 @@ export function childArguments({
   return [
     ...(host === coordinationSettings.host.preset ? [] : ['--host', host, ...advertiseArguments(host)]),
     ...(zone === undefined ? [] : ['--zone', zone]),
+    ...(memoryLimitBytes === 0 ? [] : ['--memory-limit', `${memoryLimitBytes}`]),
     ...fileArguments('--secret-file', secretFile),
     ...fileArguments('--tls-cert', tlsCert),
     ...fileArguments('--tls-key', tlsKey),

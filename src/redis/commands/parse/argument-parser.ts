@@ -10,7 +10,7 @@
  *
  * Invariant: the first error wins, as in Redis. Parsing then stops, and `finish` returns that error.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { notAnInteger, syntaxError } from '../errors.ts';
@@ -34,7 +34,7 @@ export class ArgumentParser {
   }
 
   get hasMore(): boolean {
-    noteProgress();
+    noteWork();
     return this.remaining > 0;
   }
 

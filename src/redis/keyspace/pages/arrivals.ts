@@ -11,7 +11,7 @@
  *
  * Invariant: both trees have the same size.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
 import type { TreeForm, Trees } from '../../types/descriptor.ts';
 import type { Element } from '../packed.ts';
@@ -56,7 +56,7 @@ export function arrivalRows(places: readonly number[]): readonly Element[] {
 function numbersIn(arrivals: Tree): readonly number[] {
   const numbers: number[] = [];
   arrivals.visit({ from: 0, to: arrivals.size }, (page, from, to) => {
-    noteProgress();
+    noteWork();
     const { bytes } = page;
     for (let place = from; place < to; place += 1) {
       let number = 0;

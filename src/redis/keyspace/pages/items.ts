@@ -2,7 +2,7 @@
  * An array-like view of a collection's elements, which reads pages only on demand. A plain array also implements
  * `Items`.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { answerBytesMax, Gathering, TOO_LONG_AN_ANSWER } from '../../types/gathering.ts';
 import type { Packed } from '../packed.ts';
 import { checksumsOf } from './names.ts';
@@ -107,7 +107,7 @@ export class ItemsOn<Item> implements Items<Item> {
     let isGoingOn = true;
     this.#elements.visit({ from: 0, to: this.length }, (elements, start, end) => {
       for (let place = start; place < end && isGoingOn; place += 1) {
-        noteProgress();
+        noteWork();
         isGoingOn = goesOn(this.itemAt(elements, place));
       }
       return isGoingOn;

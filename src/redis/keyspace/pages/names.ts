@@ -4,7 +4,7 @@
  *
  * So the cursor of HSCAN, SSCAN and ZSCAN is simply a checksum, which is valid on any server, even after a failover.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
 import type { Element, Packed } from '../packed.ts';
@@ -25,7 +25,7 @@ export const nameIn = (key: Buffer): Buffer => key.subarray(CHECKSUM_BYTES);
 export function checksumsOf(record: Packed): Uint32Array {
   const sums = new Uint32Array(record.size);
   for (let place = 0; place < record.size; place += 1) {
-    noteProgress();
+    noteWork();
     sums[place] = checksum(record.textAt(place));
   }
   return sums;
@@ -36,7 +36,7 @@ export function placesByName(record: Packed): readonly number[] {
   // Sort by the numeric checksums, which is faster than comparing whole keys.
   const sums = checksumsOf(record);
   return Array.from(sums.keys()).sort((one, other) => {
-    noteProgress();
+    noteWork();
     return (sums[one] ?? 0) - (sums[other] ?? 0) || record.compareAt(one, record.textAt(other));
   });
 }

@@ -4,7 +4,7 @@
  * Each page is checked against the height and count that its parent expects. An earlier version of Piazza let the
  * height of some sorted sets overflow its byte, and without the check their branches would be read as elements.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { DAMAGED } from '../refusal.ts';
 import { countAt, countIn, emptyPage, idAt, leadsTo, type Page, type PageId, pageIn } from './page.ts';
 
@@ -87,7 +87,7 @@ export class OpenPages {
 
   save(): void {
     for (const [id, page] of this.#changed ?? []) {
-      noteProgress();
+      noteWork();
       if (page === undefined) this.#pages.delete(id);
       else this.#write(page);
     }

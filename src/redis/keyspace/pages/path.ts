@@ -1,5 +1,5 @@
 /** The path from the root of a tree (`tree.ts`) down to an element. */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { countWhile, type Packed } from '../packed.ts';
 import type { OpenPages } from './open-pages.ts';
 import { countAt, countBefore, type Page } from './page.ts';
@@ -13,7 +13,7 @@ export interface Step {
 
 /** The path to the element with this key, or to the position where it would be inserted. */
 export function pathToKey(pages: OpenPages, root: Page, key: Buffer): Step {
-  noteProgress();
+  noteWork();
   let above: Step | undefined;
   let page = root;
   while (page.height > 0) {
@@ -28,7 +28,7 @@ export function pathToKey(pages: OpenPages, root: Page, key: Buffer): Step {
  * element.
  */
 export function pathToPlace(pages: OpenPages, root: Page, index: number, isRoom: boolean): Step {
-  noteProgress();
+  noteWork();
   let above: Step | undefined;
   let page = root;
   let left = index;

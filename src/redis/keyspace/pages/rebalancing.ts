@@ -1,5 +1,5 @@
 /** Keeps a tree (`tree.ts`) balanced: splits pages that overflow, and merges those that have become sparse. */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { OpenPages } from './open-pages.ts';
 import {
@@ -67,7 +67,7 @@ export function cutBelow(pages: OpenPages, page: Page, from: number, to: number)
   if (height === 0) return items.cut(from, to);
   const shorter: number[] = [];
   for (let place = 0, start = 0; start < to;) {
-    noteProgress();
+    noteWork();
     const count = countAt(items, place);
     const first = Math.max(0, from - start);
     const last = Math.min(count, to - start);

@@ -1,5 +1,5 @@
 /** A view of the elements of a tree or record in an order other than their storage order. */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import type { Packed } from '../packed.ts';
 import type { Visited } from './items.ts';
 import type { Visit } from './tree.ts';
@@ -10,7 +10,7 @@ export const placesBy = <Value>(
   compare: (one: Value, other: Value) => number,
 ): readonly number[] =>
   Array.from(values.keys()).sort((one, other) => {
-    noteProgress();
+    noteWork();
     return compare(values[one] as Value, values[other] as Value); // In bounds.
   });
 

@@ -26,7 +26,7 @@ export interface Calling {
 }
 
 function begun(run: Run, callee: Value, { site, what }: Calling): LuaFunction {
-  run.budget.spend(1);
+  run.meter.spend(1);
   if (typeof callee === 'function') return callee;
   run.site = site;
   return callableOf(run, callee, what);
@@ -133,7 +133,7 @@ const NOTHING_SAVED: Result[] = [];
 
 export function functionCode(body: Body, captures: readonly Capture[]): Code {
   return (frame) => {
-    frame.run.budget.take(FUNCTION_BYTES);
+    frame.run.meter.take(FUNCTION_BYTES);
     return functionOf({ body, outer: captures.map((capture) => boxOf(frame, capture)) });
   };
 }
@@ -158,7 +158,7 @@ function functionOf(closure: Closure): Callee {
 function endOf(run: Run, closure: Closure, args: Value[]): ReturnType<Step> {
   const { body } = closure;
   run.descend(body.levels);
-  run.budget.spend(body.steps);
+  run.meter.spend(body.steps);
   const end = body.run(frameOf(run, closure, args, NOTHING_SAVED));
   run.levels -= body.levels;
   return end;

@@ -100,13 +100,13 @@ export interface Closure {
 /** Lua functions have a `closure`; built-in functions do not. */
 export type Callee = LuaFunction & { closure?: Closure };
 
-/** Passing this many arguments costs one step of the script's budget. */
+/** Passing this many arguments costs one step of the script's meter. */
 const ARGUMENTS_A_STEP = 16;
 
 /** Creates the frame for a call. The arguments become the first local variables. */
 export function frameOf(run: Run, { body, outer }: Closure, args: Value[], saved: Result[]): Frame {
   const { varargsAt, sharedSlots } = body;
-  run.budget.spend(args.length / ARGUMENTS_A_STEP);
+  run.meter.spend(args.length / ARGUMENTS_A_STEP);
   const varargs = varargsAt === undefined ? NONE : args.slice(varargsAt);
   const frame: Frame = { run, locals: args, boxes: [], outer, varargs, saved };
   for (const slot of sharedSlots) frame.boxes[slot] = { value: args[slot] };

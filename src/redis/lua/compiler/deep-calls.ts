@@ -97,7 +97,7 @@ export class DeepCalls implements Resumable {
   #levels = 0;
   /** The total number of values in the frames of `#waiting`. */
   #weight = 0;
-  /** The memory that has already been charged to the budget for frames that were suspended by a `yield`. */
+  /** The memory that has already been charged to the meter for frames that were suspended by a `yield`. */
   #chargedBytes = 0;
 
   constructor(closure: Closure, isCoroutine: boolean) {
@@ -130,7 +130,7 @@ export class DeepCalls implements Resumable {
     for (;;) {
       const { run: step, steps, slot, target } = current.instructions[current.at] ?? RETURN;
       current.at += 1;
-      run.budget.spend(steps);
+      run.meter.spend(steps);
       const end = step(current.frame);
       if (end === undefined) continue;
       if (end === BREAK) current.at = target?.at ?? Infinity;
@@ -171,7 +171,7 @@ export class DeepCalls implements Resumable {
   #suspend(run: Run, activation: Activation, slot: number): void {
     activation.slot = slot;
     activation.weight = weightOf(activation.frame);
-    run.budget.read(activation.weight);
+    run.meter.read(activation.weight);
     run.deepCalls += 1;
     run.deepValues += activation.weight;
     if (run.deepCalls > CALLS_MAX || run.deepValues > VALUES_MAX) fail(run, 'stack overflow');
@@ -201,7 +201,7 @@ export class DeepCalls implements Resumable {
    */
   #yield(run: Run, values: Result): Result {
     const bytes = CALL_BYTES * this.#waiting.length + VALUE_BYTES * this.#weight;
-    if (bytes > this.#chargedBytes) run.budget.take(bytes - this.#chargedBytes);
+    if (bytes > this.#chargedBytes) run.meter.take(bytes - this.#chargedBytes);
     this.#chargedBytes = Math.max(bytes, this.#chargedBytes);
     this.hasYielded = true;
     return values;
@@ -219,7 +219,7 @@ export class DeepCalls implements Resumable {
 
   /**
    * Drops the frames of a call that has ended. Otherwise a script that keeps a failed coroutine would hold on to memory
-   * that was never charged to its budget.
+   * that was never charged to its meter.
    */
   #forgetIfOver(): void {
     if (!this.hasYielded) this.#waiting.length = 0;

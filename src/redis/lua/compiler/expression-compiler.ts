@@ -4,8 +4,8 @@
  * The code keeps no reference to the syntax tree, because scripts stay in memory for a long time. Global variables
  * never change, so they are resolved at compile time. Only `KEYS`, `ARGV` and `_G` are looked up in the run.
  */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { unreachable } from '../../../common/invariant.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import {
   callCode,
   type Calling,
@@ -60,7 +60,7 @@ const LEVELS_MAX = 1_000;
 /** A table constructor or compound statement counts as this many levels, as it uses more stack than an operator. */
 export const LARGE = 3;
 
-/** Evaluating this many syntax tree nodes costs one step of the script's budget. */
+/** Evaluating this many syntax tree nodes costs one step of the script's meter. */
 export const NODES_A_STEP = 4;
 
 /** The maximum length of a list of values. A recursive function could otherwise return ever more values. */
@@ -140,7 +140,7 @@ export class ExpressionCompiler {
   }
 
   deeper<T>(line: number, levels: number, compile: () => T): T {
-    noteProgress();
+    noteWork();
     this.nodes += 1;
     this.#level += levels;
     this.deepest = Math.max(this.deepest, this.#level);
@@ -301,7 +301,7 @@ export class ExpressionCompiler {
     if (before.length === 0) return (frame) => listOf(rest(frame));
     return (frame) => {
       const values = computed(before, frame).concat(listOf(rest(frame)));
-      frame.run.budget.read(8 * values.length);
+      frame.run.meter.read(8 * values.length);
       return values.length > VALUES_MAX ? fail(frame.run, 'stack overflow') : values;
     };
   }

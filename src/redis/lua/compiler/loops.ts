@@ -1,4 +1,4 @@
-/** The compiled code for loops. Each iteration is charged to the script's budget, even if it calls nothing. */
+/** The compiled code for loops. Each iteration is charged to the script's meter, even if it calls nothing. */
 import { BREAK, type Code, type Frame, type ListCode, type Step } from './code.ts';
 import { callableOf, isTrue, numberOf } from '../operators.ts';
 import { fail, first, listOf, type LuaFunction, type Run, type Site, type Value } from '../values.ts';
@@ -14,7 +14,7 @@ export interface Iteration {
 export function whileCode(test: Code, { run, steps }: Iteration): Step {
   return (frame) => {
     while (isTrue(test(frame))) {
-      frame.run.budget.spend(steps);
+      frame.run.meter.spend(steps);
       const end = run(frame);
       if (end === BREAK) return undefined;
       if (end !== undefined) return end;
@@ -26,7 +26,7 @@ export function whileCode(test: Code, { run, steps }: Iteration): Step {
 export function repeatCode(test: Code, { run, steps }: Iteration): Step {
   return (frame) => {
     do {
-      frame.run.budget.spend(steps);
+      frame.run.meter.spend(steps);
       const end = run(frame);
       if (end === BREAK) return undefined;
       if (end !== undefined) return end;
@@ -58,7 +58,7 @@ export function countCode(range: readonly Code[], put: Put, { run, steps }: Iter
   return (frame) => {
     const [start, limit, step] = rangeOf(frame, range, site);
     for (let at = start; step > 0 ? at <= limit : at >= limit; at += step) {
-      frame.run.budget.spend(steps);
+      frame.run.meter.spend(steps);
       put(frame, at);
       const end = run(frame);
       if (end === BREAK) return undefined;
@@ -80,7 +80,7 @@ export function eachCode(
     frame.run.site = site;
     const called = callableOf(frame.run, next);
     for (let control = start; ;) {
-      frame.run.budget.spend(steps);
+      frame.run.meter.spend(steps);
       frame.run.site = site;
       const given = called(frame.run, state, control);
       control = first(given);

@@ -35,7 +35,7 @@ function addressOf(run: Run, value: Value): string {
   const addresses = (run.addresses ??= new Map<Value, string>());
   const known = addresses.get(value);
   if (known !== undefined) return known;
-  run.budget.take(100);
+  run.meter.take(100);
   const address = (addresses.size + 1) * 16;
   const text = `${typeOf(value)}: 0x${address.toString(16).padStart(12, '0')}`;
   addresses.set(value, text);
@@ -59,14 +59,14 @@ const nextItem: LuaFunction = (_run, table, at) => {
 /** The cost of a caught error. It takes much longer than a call, because V8 captures a stack trace. */
 const CATCH_STEPS = 200;
 
-/** Runs `action` in protected mode, like `pcall`. An exhausted budget is not caught. */
+/** Runs `action` in protected mode, like `pcall`. An exceeded limit is not caught. */
 export function guarded(run: Run, action: () => Result, onError: (value: Value) => readonly Value[]): Result {
   const { levels, caller, site } = run;
   try {
     return [true, ...listOf(action())];
   } catch (error) {
     if (!(error instanceof LuaError)) throw error;
-    run.budget.spend(CATCH_STEPS);
+    run.meter.spend(CATCH_STEPS);
     Object.assign(run, { levels, caller, site });
     return [false, ...onError(error.value)];
   }
@@ -169,7 +169,7 @@ const unpack: LuaFunction = (run, ...args) => {
   const to = args[2] === undefined ? table.length : wholeAt(run, args, 3);
   if (from > to) return NONE;
   if (to - from + 1 + args.length > STACK_MAX) fail(run, 'too many results to unpack');
-  run.budget.read(16 * (to - from));
+  run.meter.read(16 * (to - from));
   return Array.from({ length: to - from + 1 }, (_, at) => table.get(from + at));
 };
 
@@ -198,7 +198,7 @@ export const basics: Readonly<Record<string, Value>> = {
   rawequal: (run, ...args) => {
     const a = anyAt(run, args, 1);
     const b = anyAt(run, args, 2);
-    if (typeof a === 'string') run.budget.read(a.length);
+    if (typeof a === 'string') run.meter.read(a.length);
     return a === b;
   },
   rawget: (run, ...args) => {

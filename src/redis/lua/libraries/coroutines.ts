@@ -3,11 +3,11 @@
  * (`compiler/deep-calls.ts`), so it can be suspended at `yield`. Scripts without coroutines have no overhead from this.
  *
  * As in Lua 5.1, a coroutine cannot yield inside `pcall`, a metamethod or an iterator. Its work is charged to the
- * budget of the script execution (the run) that resumes it.
+ * meter of the script execution (the run) that resumes it.
  */
 import { wrong } from './arguments.ts';
 import { guarded } from './basics.ts';
-import { Exhausted } from '../budget.ts';
+import { Exhausted } from '../limits.ts';
 import type { Callee } from '../compiler/code.ts';
 import { closureOf, DeepCalls, refuseYield, YIELD } from '../compiler/deep-calls.ts';
 import { textOf } from '../operators.ts';
@@ -48,7 +48,7 @@ function statusOf({ status }: Coroutine): string {
 
 function created(run: Run, args: readonly Value[]): Coroutine {
   const closure = closureOf(args[0]) ?? wrong(run, 1, 'Lua function expected');
-  run.budget.take(COROUTINE_BYTES);
+  run.meter.take(COROUTINE_BYTES);
   return new Coroutine(new DeepCalls(closure, true));
 }
 
@@ -60,7 +60,7 @@ function resumed(run: Run, coroutine: Coroutine, args: Value[]): readonly Value[
   const status = statusOf(coroutine);
   if (status !== 'suspended') return [false, `cannot resume ${status} coroutine`];
   const { coroutine: resumer, site } = run;
-  run.budget.spend(RESUME_STEPS);
+  run.meter.spend(RESUME_STEPS);
   run.descend(RESUME_LEVELS);
   if (resumer !== undefined) resumer.status = 'normal';
   coroutine.status = 'running';
@@ -92,7 +92,7 @@ const wrap: LuaFunction = (creator, ...given) => {
     if (isOk === true) return values;
     const text = textOf(values[0]);
     if (text === undefined) throw new LuaError(values[0]);
-    run.budget.takeString(text.length);
+    run.meter.takeString(text.length);
     throw new LuaError(placed(run.site, text));
   };
 };

@@ -22,7 +22,7 @@ export function format(run: Run, ...args: readonly Value[]): string {
     const [piece, flags = '', width = '', precision, letter = ''] = found;
     parts.push(form.slice(at, found.index));
     at = found.index + piece.length;
-    run.budget.take(piece.length + Number(width) + 64);
+    run.meter.take(piece.length + Number(width) + 64);
     if (piece === '%%') parts.push('%');
     else {
       if (flags.length > 5) fail(run, 'invalid format (repeated flags)');
@@ -32,7 +32,7 @@ export function format(run: Run, ...args: readonly Value[]): string {
     }
   }
   parts.push(form.slice(at));
-  run.budget.takeString(parts.reduce((sum, part) => sum + part.length, 0));
+  run.meter.takeString(parts.reduce((sum, part) => sum + part.length, 0));
   return parts.join('');
 }
 
@@ -52,7 +52,7 @@ function converted(run: Run, conversion: Conversion, args: readonly Value[], pla
     fail(run, `invalid option '%${letter}' to 'format'`);
   if (letter === 's' || letter === 'q') {
     const text = textAt(run, args, place);
-    run.budget.takeString(text.length);
+    run.meter.takeString(text.length);
     if (letter === 'q') return `"${replaced(text, /["\\\n\r\0]/g, (char) => ESCAPED[char] ?? char)}"`;
     const isWhole = precision === undefined && text.length >= WHOLE_BYTES_MIN;
     return padded(isWhole ? text : upToZero(text).slice(0, precision), conversion, false);

@@ -139,7 +139,7 @@ export class JsonReader {
   }
 
   #next(): void {
-    this.#run.budget.spend(1);
+    this.#run.meter.spend(1);
     this.#match(BLANK);
     this.#start = this.#at;
     const char = this.#text[this.#at] ?? '\0';
@@ -175,8 +175,8 @@ export class JsonReader {
     for (;;) {
       const [plain = ''] = this.#match(PLAIN) ?? [];
       parts.push(plain);
-      this.#run.budget.spend(1);
-      this.#run.budget.take(plain.length + 8);
+      this.#run.meter.spend(1);
+      this.#run.meter.take(plain.length + 8);
       const char = this.#text[this.#at] ?? '\0';
       const part = char === '\\' ? this.#escape() : undefined;
       if (char === '\0') this.#kind = 'unexpected end of string';

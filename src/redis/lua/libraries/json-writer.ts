@@ -33,17 +33,17 @@ export class JsonWriter {
 
   text(value: Value): string {
     this.#value(value);
-    this.#run.budget.takeString(this.#parts.reduce((sum, part) => sum + part.length, 0));
+    this.#run.meter.takeString(this.#parts.reduce((sum, part) => sum + part.length, 0));
     return this.#parts.join('');
   }
 
   #put(part: string): void {
-    this.#run.budget.take(part.length + 8);
+    this.#run.meter.take(part.length + 8);
     this.#parts.push(part);
   }
 
   #value(value: Value): void {
-    this.#run.budget.spend(1);
+    this.#run.meter.spend(1);
     if (value instanceof Table) this.#table(value);
     else if (value === undefined || value instanceof Null) this.#put('null');
     else if (typeof value === 'string') this.#string(value);
@@ -57,7 +57,7 @@ export class JsonWriter {
   }
 
   #string(text: string): void {
-    this.#run.budget.takeString(text.length);
+    this.#run.meter.takeString(text.length);
 
     this.#put(`"${replaced(text, /["\\/\x00-\x1f\x7f]/g, escaped)}"`);
   }

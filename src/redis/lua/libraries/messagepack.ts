@@ -66,18 +66,18 @@ class Packer {
   }
 
   bytes(): string {
-    this.#run.budget.takeString(this.#parts.reduce((sum, part) => sum + part.length, 0));
+    this.#run.meter.takeString(this.#parts.reduce((sum, part) => sum + part.length, 0));
     return Buffer.concat(this.#parts).toString('latin1');
   }
 
   #put(part: Buffer): void {
     // A buffer takes much more memory than its few bytes.
-    this.#run.budget.take(64 + part.length);
+    this.#run.meter.take(64 + part.length);
     this.#parts.push(part);
   }
 
   add(value: Value, depth = 0): void {
-    this.#run.budget.spend(1);
+    this.#run.meter.spend(1);
     if (typeof value === 'string') {
       this.#put(headOf(value.length, TEXT));
       this.#put(Buffer.from(value, 'latin1'));
@@ -113,7 +113,7 @@ class Unpacker {
   at: number;
 
   constructor(run: Run, text: string, at: number) {
-    run.budget.take(text.length);
+    run.meter.take(text.length);
     this.#run = run;
     this.#text = text;
     this.#bytes = Buffer.from(text, 'latin1');
@@ -148,7 +148,7 @@ class Unpacker {
   }
 
   value(): Value {
-    this.#run.budget.spend(1);
+    this.#run.meter.spend(1);
     const type = this.#bytes[this.#take(1)] ?? 0;
     if (type < 0x80) return type;
     if (type >= 0xe0) return type - 256;

@@ -1,7 +1,7 @@
 /**
  * Lua's pattern matching: finds where a match begins and ends, and what it captures.
  *
- * Each attempt is charged to the script's budget, because a pattern such as `a*a*a*b` can backtrack almost endlessly.
+ * Each attempt is charged to the script's meter, because a pattern such as `a*a*a*b` can backtrack almost endlessly.
  * The recursion depth has a separate limit.
  */
 import { noteProgress } from '../../../common/progress.ts';
@@ -91,7 +91,7 @@ export class Matcher {
 
   /** Matches the pattern from offset `part` against the text from offset `at`. Returns the end of the match, or -1. */
   #match(at: number, part: number): number {
-    this.#run.budget.spend(1);
+    this.#run.meter.spend(1);
     this.#depth += 1;
     this.#run.descend(LEVELS_A_MATCH);
     if (this.#depth > DEPTH_MAX) fail(this.#run, 'pattern too complex');
@@ -171,7 +171,7 @@ export class Matcher {
     if (this.#text[at] !== open) return -1;
     let level = 1;
     for (let place = at + 1; place < this.#text.length; place += 1) {
-      this.#run.budget.spend(0.1);
+      this.#run.meter.spend(0.1);
       const char = this.#text[place];
       if (char === close) level -= 1;
       else if (char === open) level += 1;
@@ -194,7 +194,7 @@ export class Matcher {
     if (capture === undefined || capture.length === OPEN) return fail(this.#run, 'invalid capture index');
     const { length } = capture;
     if (length === POSITION) return -1;
-    this.#run.budget.read(length);
+    this.#run.meter.read(length);
     return this.#text.startsWith(this.#text.slice(capture.start, capture.start + length), at)
       ? at + length
       : -1;
@@ -231,13 +231,13 @@ export class Matcher {
     do {
       if (at >= pattern.length) fail(this.#run, "malformed pattern (missing ']')");
       at += pattern[at] === '%' ? 2 : 1;
-      this.#run.budget.spend(0.1);
+      this.#run.meter.spend(0.1);
     } while (pattern[at] !== ']');
     return at + 1;
   }
 
   #fits(at: number, part: number, end: number): boolean {
-    this.#run.budget.spend(0.2);
+    this.#run.meter.spend(0.2);
     if (at >= this.#text.length) return false;
     const code = this.#text.charCodeAt(at);
     const char = this.#pattern[part];
@@ -249,7 +249,7 @@ export class Matcher {
   #isInSet(from: number, to: number, code: number): boolean {
     const pattern = this.#pattern;
     const isOpposite = pattern[from + 1] === '^';
-    this.#run.budget.spend((to - from) / 16);
+    this.#run.meter.spend((to - from) / 16);
     for (let at = from + (isOpposite ? 2 : 1); at < to; at += 1) {
       if (pattern[at] === '%') {
         at += 1;

@@ -18,19 +18,19 @@ export function refuse(text: string): never {
 const NOTHING_CALLED = 'Please specify at least one argument for this call';
 const NO_ARGUMENT = 'Command arguments must be strings or integers';
 
-/** The minimum that calling a command is charged to the script's budget. */
+/** The minimum that calling a command is charged to the script's meter. */
 const CALL_STEPS = 20;
 
 /** Converts Lua arguments to the words of a command, or returns an error message. */
 function wordsOf(run: Run, args: readonly Value[]): readonly Buffer[] | string {
   if (args.length === 0) return NOTHING_CALLED;
   const words: Buffer[] = [];
-  run.budget.spend(CALL_STEPS);
+  run.meter.spend(CALL_STEPS);
   for (const arg of args) {
     // Adding 0 turns -0 into 0.
     const text = typeof arg === 'number' ? doubleText(arg + 0) : arg;
     if (typeof text !== 'string') return NO_ARGUMENT;
-    run.budget.take(text.length);
+    run.meter.take(text.length);
     words.push(run.words.of(text));
   }
   return words;
@@ -65,8 +65,8 @@ const replying =
 const sha1hex: LuaFunction = (run, ...args) => {
   if (args.length !== 1) refuse('wrong number of arguments');
   const text = textOf(args[0]) ?? '';
-  run.budget.take(text.length);
-  run.budget.spend(text.length / 4);
+  run.meter.take(text.length);
+  run.meter.spend(text.length / 4);
   return sha1(Buffer.from(text, 'latin1'));
 };
 
@@ -78,7 +78,7 @@ const log: LuaFunction = (run, ...args) => {
   const level = wholeAt(run, args, 1);
   if (level < LEVELS.LOG_DEBUG || level > LEVELS.LOG_WARNING) refuse('Invalid log level.');
   const words = args.slice(1).flatMap((value) => textOf(value) ?? []);
-  run.budget.takeString(words.reduce((sum, word) => sum + word.length + 1, 0));
+  run.meter.takeString(words.reduce((sum, word) => sum + word.length + 1, 0));
   run.host.log(level, words.join(' '));
   return NONE;
 };

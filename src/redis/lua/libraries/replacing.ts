@@ -2,7 +2,7 @@
  * Replaces characters in texts of any length, slice by slice. V8 finds all matches before it replaces the first, so a
  * single call could not report progress.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 
 /** A slice of this size takes a few milliseconds at worst. */
 const SLICE_BYTES = 1 << 16;
@@ -11,7 +11,7 @@ const SLICE_BYTES = 1 << 16;
 export function replaced(text: string, pattern: RegExp, by: (match: string) => string): string {
   let result = '';
   for (let at = 0; at < text.length; at += SLICE_BYTES) {
-    noteProgress();
+    noteWork();
     result += text.slice(at, at + SLICE_BYTES).replace(pattern, by);
   }
   return result;

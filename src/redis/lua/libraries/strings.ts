@@ -38,7 +38,7 @@ const byte: LuaFunction = (run, ...args) => {
   const [start, end] = span(run, args, text.length, [1, from]);
   if (end - start >= RESULTS_MAX) fail(run, 'string slice too long');
   const length = Math.max(0, end - start + 1);
-  run.budget.spend(length / 4);
+  run.meter.spend(length / 4);
   return Array.from({ length }, (_, at) => text.charCodeAt(start - 1 + at));
 };
 
@@ -84,7 +84,7 @@ const COMPARED_AT_ONCE = 1 << 20;
 function plainly(run: Run, text: string, wanted: string, from: number): number {
   const places = Math.max(1, Math.floor(COMPARED_AT_ONCE / (wanted.length + 1)));
   for (let start = from; start <= text.length; start += places) {
-    run.budget.read(Math.min(places, text.length - start) * (wanted.length + 1));
+    run.meter.read(Math.min(places, text.length - start) * (wanted.length + 1));
     const found = text.slice(start, start + places + wanted.length - 1).indexOf(wanted);
     if (found !== -1) return start + found;
   }
@@ -127,8 +127,8 @@ function filled(run: Run, by: string, found: Match, text: string): string {
   let at = 0;
   for (let sign = by.indexOf('%'); sign !== -1; sign = by.indexOf('%', at)) {
     const value = meantBy(run, by[sign + 1] ?? '\0', found, text);
-    run.budget.spend(1);
-    run.budget.take(value.length);
+    run.meter.spend(1);
+    run.meter.take(value.length);
     parts.push(by.slice(at, sign), value);
     at = sign + 2;
   }
@@ -164,7 +164,7 @@ const gsub: LuaFunction = (run, ...args) => {
     if (found === undefined) break;
     count += 1;
     const part = replacement(run, by, found, text);
-    run.budget.takeString(32 + part.length + found.start - at);
+    run.meter.takeString(32 + part.length + found.start - at);
     parts.push(text.slice(at, found.start), part);
     at = found.end;
     if (found.end === found.start) {
@@ -173,23 +173,23 @@ const gsub: LuaFunction = (run, ...args) => {
     }
     if (pattern.startsWith('^')) break;
   }
-  run.budget.takeString(parts.reduce((sum, part) => sum + part.length, text.length));
+  run.meter.takeString(parts.reduce((sum, part) => sum + part.length, text.length));
   return [parts.join('') + text.slice(at), count];
 };
 
-/** Wraps a function that makes a new string of the same length, and charges the budget for it. */
+/** Wraps a function that makes a new string of the same length, and charges the meter for it. */
 const remade =
   (make: (text: string) => string): LuaFunction =>
   (run, ...args) => {
     const text = textAt(run, args, 1);
-    run.budget.takeString(text.length * 2);
+    run.meter.takeString(text.length * 2);
     return make(text);
   };
 
 const rep: LuaFunction = (run, ...args) => {
   const text = textAt(run, args, 1);
   const times = Math.max(0, wholeAt(run, args, 2));
-  run.budget.takeString(text.length * times);
+  run.meter.takeString(text.length * times);
   return text.repeat(text === '' ? 0 : times);
 };
 
@@ -211,7 +211,7 @@ const dump: LuaFunction = (run, ...args) => {
   const closure = closureOf(functionAt(run, args, 1)) ?? fail(run, 'unable to dump given function');
   const { index: number, source } = closure.body;
   const { text } = source;
-  run.budget.takeString(text.length);
+  run.meter.takeString(text.length);
   return `${DUMP_HEADER}${number} ${text}`;
 };
 

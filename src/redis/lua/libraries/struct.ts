@@ -36,7 +36,7 @@ function* itemsOf(run: Run, form: string, isSize = false): Generator<Item> {
   let isLittle = true;
   let align = 1;
   for (const [piece] of form.replace(/\0[^]*/, '').matchAll(/[icI!]\d*|[^]/g)) {
-    run.budget.spend(4);
+    run.meter.spend(4);
     const letter = piece.charAt(0);
     const digits = piece.slice(1);
     if (letter === '<' || letter === '>') isLittle = letter === '<';
@@ -80,7 +80,7 @@ const pack: LuaFunction = (run, ...given) => {
     const bytes = item.letter === 'x' ? Buffer.alloc(1) : packed(run, item, args, place);
     parts.push(blank, bytes);
     at += blank.length + bytes.length;
-    run.budget.takeString(at);
+    run.meter.takeString(at);
   }
   return Buffer.concat(parts).toString('latin1');
 };
@@ -89,7 +89,7 @@ function packed(run: Run, item: Item, args: readonly Value[], place: number): Bu
   const { letter, size } = item;
   if (letter === 'c' || letter === 's') {
     const text = textAt(run, args, place);
-    run.budget.takeString(text.length);
+    run.meter.takeString(text.length);
     if (text.length < size) wrong(run, place + 1, 'string too short');
     return Buffer.from(letter === 's' ? `${text}\0` : text.slice(0, size || undefined), 'latin1');
   }
@@ -126,7 +126,7 @@ const unpack: LuaFunction = (run, ...args) => {
 function sizeIn(run: Run, { letter, size }: Item, text: string, so: { at: number; values: Value[] }): number {
   if (letter === 's') {
     const end = text.indexOf('\0', so.at);
-    run.budget.read((end === -1 ? text.length : end) - so.at);
+    run.meter.read((end === -1 ? text.length : end) - so.at);
     if (so.at > text.length) wrong(run, 2, 'data string too short');
     return end === -1 ? fail(run, 'unfinished string in data') : end - so.at + 1;
   }

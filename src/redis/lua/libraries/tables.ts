@@ -1,4 +1,4 @@
-/** The library `table`. The loops in its functions are charged to the script's budget. */
+/** The library `table`. The loops in its functions are charged to the script's meter. */
 import { noteProgress } from '../../../common/progress.ts';
 import { functionAt, tableAt, textAt, wholeAt, wholeOr } from './arguments.ts';
 import { invoke, isLess, isTrue, textOf } from '../operators.ts';
@@ -29,11 +29,11 @@ const concat: LuaFunction = (run, ...args) => {
     const part = textOf(values.get(at));
     if (part === undefined)
       fail(run, `invalid value (${typeOf(values.get(at))}) at index ${at} in table for 'concat'`);
-    run.budget.spend(1);
-    run.budget.takeString(8 + part.length + separator.length);
+    run.meter.spend(1);
+    run.meter.takeString(8 + part.length + separator.length);
     parts.push(part);
   }
-  run.budget.takeString(parts.reduce((sum, part) => sum + part.length + separator.length, 0));
+  run.meter.takeString(parts.reduce((sum, part) => sum + part.length + separator.length, 0));
   return parts.join(separator);
 };
 
@@ -45,7 +45,7 @@ function changedAt(run: Run, args: readonly Value[]): Table {
 }
 
 function move(run: Run, values: Table, from: number, to: number): void {
-  run.budget.spend(1 / MOVED_A_STEP);
+  run.meter.spend(1 / MOVED_A_STEP);
   values.set(run, to, values.get(from));
 }
 
@@ -86,13 +86,13 @@ const sort: LuaFunction = (run, ...args) => {
   const { site } = run;
   const inside = { ...site, isInside: true };
   const isBefore = (a: Value, b: Value): boolean => {
-    run.budget.spend(1);
+    run.meter.spend(1);
     if (by !== undefined) return isTrue(first(invoke(run, by, a, b)));
     run.site = inside;
     return isLess(run, a, b);
   };
   const { length } = values;
-  run.budget.take(16 * length);
+  run.meter.take(16 * length);
   // Sort a copy, so that a comparison function that reads the table finds it intact. Gaps are compared as nil, which is
   // an error, as in Lua.
   const sorted = Array.from({ length }, (_, at) => {

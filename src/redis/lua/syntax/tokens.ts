@@ -3,7 +3,7 @@
  *
  * Errors have the same messages and line numbers as in Lua, because clients see them.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { numberIn } from '../numbers.ts';
 
 /** Thrown if a text is not valid Lua. */
@@ -82,7 +82,7 @@ export class Tokens {
   }
 
   next(): void {
-    noteProgress();
+    noteWork();
     this.lastLine = this.line;
     this.#skip();
     this.#start = this.#at;

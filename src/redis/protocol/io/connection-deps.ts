@@ -7,7 +7,7 @@ import type { SegmentPool } from '../writer.ts';
 import type { ClientGuard } from './client-guard.ts';
 import type { Handler } from './handler.ts';
 import type { LargeCommands } from './large-commands.ts';
-import type { Budget, ConnectionLimits, Traffic, TickEnd } from './shared.ts';
+import type { InFlight, ConnectionLimits, Traffic, TickEnd } from './shared.ts';
 
 export interface ConnectionDeps<Connection extends Holder & Limited> {
   readonly limits: ConnectionLimits;
@@ -16,7 +16,7 @@ export interface ConnectionDeps<Connection extends Holder & Limited> {
   readonly turn: TickEnd;
   /** Throttles the commands of clients that have not logged in. */
   readonly throttle: Throttle;
-  readonly budget: Budget;
+  readonly inFlight: InFlight;
   readonly large: LargeCommands;
   /** Notes how long commands took that were not answered at once. */
   readonly latencies: Latencies | undefined;

@@ -14,8 +14,7 @@ import { type Address, hostIn, isLocal, isLoopback } from '../../../common/addre
 import { Deque } from '../../../common/util/deque.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Log } from '../../../common/io/log.ts';
-import { scaledToMemory } from '../../../common/memory-limit.ts';
-import { memoryLimitBytes } from '../../../common/io/resources.ts';
+import { scaledToMemory, shareOfMemory } from '../../../common/memory/limits.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
 import type { ClientSocket, Door, PlainSocket, Sockets } from '../../../common/io/sockets/socket.ts';
 import { openUnixDoor, type UnixPlace } from '../../../common/io/sockets/unix-door.ts';
@@ -37,7 +36,7 @@ import { type Request, requestLimits } from '../request.ts';
 import { encodeReply, SegmentPool } from '../writer.ts';
 import { RespConnection, type RespHandler } from './connection.ts';
 import { LargeCommands } from './large-commands.ts';
-import { Budget, type ConnectionLimits, type Traffic, TickEnd } from './shared.ts';
+import { InFlight, type ConnectionLimits, type Traffic, TickEnd } from './shared.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
 import { HANDSHAKE_MS_MAX } from '../../../common/io/cluster-secret.ts';
 
@@ -51,8 +50,6 @@ export interface RespLimits extends ConnectionLimits, HoldingLimits {
 
 const MiB = 1024 * 1024;
 
-const quarterOfMemory = Math.min(1_024 * MiB, Math.floor(memoryLimitBytes / 4));
-
 /**
  * The default limits. Together they bound the memory that clients can tie up: 2.1 GiB on a server with at least 4 GiB.
  * Each limit may be exceeded by one event-loop turn's input, and the limit on unread answers by 1/16.
@@ -63,10 +60,10 @@ export const respLimits: RespLimits = {
   requestBytesMax: 4 * MiB,
   processRequestBytesMax: 64 * MiB,
   // Room for three maximum-size transactions. With less memory, the transaction limit shrinks as well.
-  processGatheredBytesMax: quarterOfMemory,
+  processGatheredBytesMax: 1_024 * MiB,
   // Room for the replies to a client that sends a whole pipeline before it reads: 64 reads and 64 writes of the largest
   // values.
-  processUnreadBytesMax: quarterOfMemory,
+  processUnreadBytesMax: 1_024 * MiB,
   outputPauseBytes: MiB,
   pushedBytesMax: 64 * MiB,
   slowMs: Infinity,
@@ -76,11 +73,17 @@ export const respLimits: RespLimits = {
 
 /** Size limits scaled to this server's memory, so that an oversized value is refused as soon as its length is read. */
 const limitsForMemory = (): Partial<RespLimits> => ({
+  processRequestBytesMax: scaledToMemory(respLimits.processRequestBytesMax),
+  processGatheredBytesMax: shareOfMemory(),
+  processUnreadBytesMax: shareOfMemory(),
   largeBytesMax: scaledToMemory(VALUE_BYTES_MAX),
   request: {
     ...requestLimits,
     argumentBytesMax: scaledToMemory(VALUE_BYTES_MAX),
     payloadBytesMax: payloadBytesOf(wholeBytesMax()),
+    // A command must get its error before it outgrows the share of all unfinished commands.
+    commandBytesMax: Math.min(requestLimits.commandBytesMax, (3 * shareOfMemory()) / 4),
+    isRefusable: true,
   },
   serverRequest: requestLimits,
 });
@@ -293,7 +296,7 @@ class Clients {
       pool: new SegmentPool(),
       turn,
       throttle: new Throttle(),
-      budget: new Budget(limits, turn),
+      inFlight: new InFlight(limits, turn),
       large: new LargeCommands(limits.largeBytesMax, turn),
       latencies,
       traffic: this.traffic,

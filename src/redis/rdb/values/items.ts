@@ -6,6 +6,7 @@
  * are written straight into the record. A collection too large for one record is handed to `Parts` in several, each
  * with whole elements. Without `Parts`, it is dropped, and its remaining items are ignored.
  */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import {
   HEAD_BYTES,
   lengthAt,
@@ -18,7 +19,6 @@ import {
 import { ENCODING_LIMITS_PRESET, type EncodingLimits } from '../../keyspace/encoding-limits.ts';
 import { withSpare } from '../../commands/limits.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
 import { Templates } from '../templates.ts';
 import { hasTwice } from './twice.ts';
@@ -117,7 +117,7 @@ export class Items {
   }
 
   add(text: Buffer): void {
-    noteProgress();
+    noteWork();
     if (text.length > withSpare(this.textBytesMax) + SHORT_BYTES) return this.giveUp();
     const { fixedBytes, width } = this.#type.layout;
     const isFirst = this.#count % width === 0;
@@ -135,7 +135,7 @@ export class Items {
     this.#count += texts.length;
     if (!this.#hasRoom(texts.reduce((end, text) => end + textBytes(text), this.#end))) return;
     for (const text of texts) {
-      noteProgress();
+      noteWork();
       this.#end = putText(this.#bytes, this.#end, text);
     }
   }

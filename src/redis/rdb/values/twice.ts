@@ -2,8 +2,8 @@
  * Detects duplicate fields or members without allocating an object for each: their hashes go into a table, and only
  * texts with equal hashes are compared.
  */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { HEAD_BYTES, type Layout, lengthAt } from '../../keyspace/record.ts';
-import { noteProgress } from '../../../common/progress.ts';
 
 const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
@@ -43,7 +43,7 @@ function eachName(
 ): void {
   const place = { at: HEAD_BYTES };
   for (let index = 0; place.at < record.length; index += 1) {
-    noteProgress();
+    noteWork();
     const isFirst = index % width === 0;
     if (isFirst) place.at += fixedBytes;
     const length = lengthAt(record, place) ?? 0;

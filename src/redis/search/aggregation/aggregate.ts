@@ -1,7 +1,7 @@
 /** FT.AGGREGATE: finds the documents, and sends them through the pipeline. */
 import type { Prng } from '../../../common/util/prng.ts';
 import { searchError } from '../errors.ts';
-import { Budget } from '../expressions/budget.ts';
+import { Pacer } from '../expressions/pacer.ts';
 import { EvaluationError } from '../expressions/evaluation-error.ts';
 import { compareSortKeys } from '../expressions/value.ts';
 import type { Snapshot } from '../index/snapshot.ts';
@@ -19,7 +19,7 @@ export { type AggregateRequest, parseAggregate } from './request.ts';
 
 export function* aggregate(request: AggregateRequest, snapshot: Snapshot, random: Prng): Work<Aggregated> {
   const { memory, definition, settings } = snapshot;
-  const resources = { memory, random, budget: new Budget(memory) };
+  const resources = { memory, random, pacer: new Pacer(memory) };
   const pipeline = new Pipeline(request, snapshot, resources);
   if (request.cursor === undefined) pipeline.lastStage.limit(0, settings.maxAggregateResults);
   const matches = yield* match(request.query, request.matchOptions, snapshot);

@@ -6,7 +6,7 @@
  * the groups that it makes. In RESP2 it sends that count as soon as it has the first result, and in RESP3 after the
  * last.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { Double, PerProtocol, type Reply } from '../../../common/reply.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 import type { Definition } from '../definition/definition.ts';
@@ -66,14 +66,14 @@ export class Aggregated {
   add(result: Result): undefined {
     const { weight } = result;
     this.#resources.memory.take(weight);
-    this.#resources.budget.spendTime(weight);
+    this.#resources.pacer.spendTime(weight);
     this.#results.push(result);
     this.#totals.push(this.total);
   }
 
   /** The reply for the results in the range [from, to), without a cursor id. `to` may lie beyond the end. */
   *page(from: number, to: number): Work<Reply> {
-    const { memory, budget } = this.#resources;
+    const { memory, pacer } = this.#resources;
     const bytesBefore = memory.bytes;
     const heads = [...this.#heads.values()];
     const list = new ResultList([...this.#heads.keys()], memory);
@@ -84,8 +84,8 @@ export class Aggregated {
         heads.map((head) => head(result)),
         attributes,
       );
-      budget.spendTime(list.weight - weight + result.values.length * ELEMENT_BYTES);
-      if (budget.settle()) yield;
+      pacer.spendTime(list.weight - weight + result.values.length * ELEMENT_BYTES);
+      if (pacer.settle()) yield;
     }
     // Stop counting the reply towards the query's memory limit, since a cursor keeps the query alive after the reply.
     memory.release(Math.max(0, memory.bytes - bytesBefore));
@@ -115,20 +115,20 @@ export class Aggregated {
         attributes.push(name, isArray(value) ? yield* this.#arrayReplyOf(value) : this.#replyOf(value));
     }
     for (const [name, value] of others) {
-      noteProgress();
+      noteWork();
       if (!isHidden(this.#definition, name)) attributes.push(bytesOfText(name), this.#replyOf(value));
     }
     return attributes;
   }
 
   *#arrayReplyOf(array: readonly Value[]): Work<Reply> {
-    const { memory, budget } = this.#resources;
+    const { memory, pacer } = this.#resources;
     const replies: Reply[] = [];
     memory.take(array.length * ELEMENT_BYTES);
     for (const value of array) {
       replies.push(isArray(value) ? yield* this.#arrayReplyOf(value) : this.#replyOf(value));
-      budget.spendTime(ELEMENT_BYTES + weightOf(value));
-      if (budget.settle()) yield;
+      pacer.spendTime(ELEMENT_BYTES + weightOf(value));
+      if (pacer.settle()) yield;
     }
     return replies;
   }

@@ -4,7 +4,7 @@
  */
 import { type Field, fieldNamed } from '../definition/definition.ts';
 import type { SearchDocument } from '../document.ts';
-import type { Budget } from '../expressions/budget.ts';
+import type { Pacer } from '../expressions/pacer.ts';
 import { MultiValue, numberOf, type Value, weightOf } from '../expressions/value.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { loadAll, loaderOf, type Property } from '../results/loading.ts';
@@ -17,7 +17,7 @@ export class Documents {
   readonly properties = new Properties();
   readonly #snapshot: Snapshot;
   readonly #isMultiValued: boolean;
-  readonly #budget: Budget;
+  readonly #pacer: Pacer;
   readonly #append: (operation: Operation) => void;
   /**
    * The slots (indexes into a result's values) that were filled from the index's copy of a SORTABLE field. That copy
@@ -29,12 +29,12 @@ export class Documents {
   constructor(
     snapshot: Snapshot,
     isMultiValued: boolean,
-    budget: Budget,
+    pacer: Pacer,
     append: (operation: Operation) => void,
   ) {
     this.#snapshot = snapshot;
     this.#isMultiValued = isMultiValued;
-    this.#budget = budget;
+    this.#pacer = pacer;
     this.#append = append;
   }
 
@@ -71,7 +71,7 @@ export class Documents {
     this.#append((result) => {
       const all = loadAll(this.#documentOf(result), this.#isMultiValued);
       const others: [string, Value][] = [];
-      this.#budget.loaded(all);
+      this.#pacer.loaded(all);
       for (const [name, value] of all) {
         const slot = this.properties.slotOf(name);
         if (slot === undefined) others.push([name, value]);
@@ -108,25 +108,25 @@ export class Documents {
 
   #loader(source: string): Reader {
     const snapshot = this.#snapshot;
-    if (source === '__key') return ({ row }) => this.#budget.loaded(snapshot.keyOf(row).toString('latin1'));
+    if (source === '__key') return ({ row }) => this.#pacer.loaded(snapshot.keyOf(row).toString('latin1'));
     const field = fieldNamed(snapshot.definition, source);
     if (field !== undefined && snapshot.definition.keyType === 'HASH' && isKeptUnchanged(field))
       return this.#sortValueReader(field);
     const load = loaderOf(source, snapshot, this.#isMultiValued);
-    return (result) => this.#budget.loaded(load(this.#documentOf(result), result.row));
+    return (result) => this.#pacer.loaded(load(this.#documentOf(result), result.row));
   }
 
   #sortValueReader(field: Field): Reader {
     const { fields } = this.#snapshot;
     return ({ row }) => {
       const value = fields.sortValueOf(field, row);
-      this.#budget.spend(weightOf(value));
+      this.#pacer.spend(weightOf(value));
       return value;
     };
   }
 
   #documentOf(result: Result): SearchDocument {
-    this.#budget.endStep();
+    this.#pacer.endStep();
     return (result.document ??= this.#snapshot.documentOf(result.row));
   }
 }

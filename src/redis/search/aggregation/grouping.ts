@@ -1,5 +1,5 @@
 /** The GROUPBY step of FT.AGGREGATE. Groups are numbered, and output, in order of first appearance. */
-import { OPERATION_BYTES } from '../expressions/budget.ts';
+import { OPERATION_BYTES } from '../expressions/pacer.ts';
 import { isArray, NULL, type Value, weightOf } from '../expressions/value.ts';
 import type { Work } from '../work.ts';
 import { Numbering } from './numbering.ts';
@@ -56,7 +56,7 @@ export class Grouping {
       for (const { slot, elements, at } of choices) chosen[slot] = elements[at];
       const group = this.#groupOf(chosen);
       for (const reducer of this.#reducers) yield* this.#reduce(reducer, group, values);
-      if (this.#resources.budget.settle()) yield;
+      if (this.#resources.pacer.settle()) yield;
     } while (advanceChoices(choices));
   }
 
@@ -65,12 +65,12 @@ export class Grouping {
     const elements: Readonly<Values> = reducer.takesElements === true ? elementsOf(value) : [value];
     for (const element of elements) {
       reducer.add(group, element, values);
-      if (this.#resources.budget.settle()) yield;
+      if (this.#resources.pacer.settle()) yield;
     }
   }
 
   #groupOf(values: Values): number {
-    this.#resources.budget.spendTime(this.#reducers.length * OPERATION_BYTES);
+    this.#resources.pacer.spendTime(this.#reducers.length * OPERATION_BYTES);
     let group = 0;
     for (const key of this.#keys) {
       const id = key.values.idOf(values[key.slot] ?? NULL);

@@ -3,9 +3,9 @@
  * strings, and blocks the thread when it rehashes many entries. So the `Map` holds a limited number of short values,
  * and a `Dictionary` holds the rest.
  */
-import { type Budget, OPERATION_BYTES } from '../expressions/budget.ts';
+import { type Pacer, OPERATION_BYTES } from '../expressions/pacer.ts';
 import { isArray, singleOf, type Value, weightOf } from '../expressions/value.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import { Dictionary } from '../structures/dictionary.ts';
 import type { Resources } from './stage.ts';
@@ -15,7 +15,7 @@ const MAPPED_WEIGHT_MAX = 1024;
 const ENTRY_BYTES = 64;
 const EMPTY_DICTIONARY_BYTES = 2048;
 
-/** The cost of a dictionary lookup, in the unit of the query's budget (bytes processed). */
+/** The cost of a dictionary lookup, in the unit of the query's pacer (bytes processed). */
 const SEARCH_BYTES = 32 * OPERATION_BYTES;
 
 /** `idOfPair` loses no precision while both ids are below this limit. */
@@ -24,19 +24,19 @@ const PAIRED_MAX = 2 ** 25;
 export class Numbering {
   size = 0;
   readonly #memory: MemoryAccount;
-  readonly #budget: Budget;
+  readonly #pacer: Pacer;
   readonly #map = new Map<Value, number>();
   #rest: { readonly texts: Dictionary; readonly ids: Column<Uint32Array> } | undefined;
 
-  constructor({ memory, budget }: Resources) {
+  constructor({ memory, pacer }: Resources) {
     this.#memory = memory;
-    this.#budget = budget;
+    this.#pacer = pacer;
   }
 
   idOf(value: Value): number {
     const single = singleOf(value);
     const weight = weightOf(single);
-    this.#budget.spend(weight);
+    this.#pacer.spend(weight);
     if (weight > MAPPED_WEIGHT_MAX || isArray(single)) return this.#search(single);
     const known = this.#map.get(single);
     if (known !== undefined) return known;
@@ -56,7 +56,7 @@ export class Numbering {
 
   #search(value: Value): number {
     const memory = this.#memory;
-    this.#budget.spend(SEARCH_BYTES);
+    this.#pacer.spend(SEARCH_BYTES);
     if (this.#rest === undefined) memory.take(EMPTY_DICTIONARY_BYTES);
     const { texts, ids } = (this.#rest ??= {
       texts: new Dictionary(memory),

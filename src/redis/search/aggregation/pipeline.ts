@@ -37,8 +37,8 @@ export class Pipeline {
 
   constructor(request: AggregateRequest, snapshot: Snapshot, resources: Resources) {
     this.#resources = resources;
-    this.lastStage = new Stage(resources.budget);
-    this.#documents = new Documents(snapshot, request.isMultiValued, resources.budget, (operation) =>
+    this.lastStage = new Stage(resources.pacer);
+    this.#documents = new Documents(snapshot, request.isMultiValued, resources.pacer, (operation) =>
       this.#append(operation),
     );
     this.properties = this.firstProperties = this.#documents.properties;
@@ -79,7 +79,7 @@ export class Pipeline {
     this.properties.applied.add(slot);
     this.#append((result) => {
       const value = evaluate(result);
-      this.#resources.budget.spend(weightOf(value));
+      this.#resources.pacer.spend(weightOf(value));
       result.values[slot] = value;
       return true;
     });
@@ -119,7 +119,7 @@ export class Pipeline {
   #evaluatorOf(expression: string): (result: Result) => Value {
     this.#resources.memory.take(expression.length * EXPRESSION_FACTOR);
     return evaluatorOf<Result>(parseExpression(expression), {
-      budget: this.#resources.budget,
+      pacer: this.#resources.pacer,
       readerOf: (name) => {
         const slot = this.#slotOf(name, false) ?? refuse(`Property \`${name}\` not loaded nor in pipeline`);
         return ({ values }) => values[slot];
@@ -142,7 +142,7 @@ export class Pipeline {
 
   #endStage(sink: Grouping | Sorter): void {
     this.stages.push({ stage: this.lastStage, sink });
-    this.lastStage = new Stage(this.#resources.budget);
+    this.lastStage = new Stage(this.#resources.pacer);
   }
 }
 

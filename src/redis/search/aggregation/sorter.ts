@@ -2,7 +2,7 @@
  * The SORTBY step of FT.AGGREGATE. Whenever the sorter has buffered about twice the requested number of results, it
  * sorts them and drops the worse half.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { compareSortKeys } from '../expressions/value.ts';
 import { sortedPlaces } from '../results/sorting.ts';
@@ -47,7 +47,7 @@ export class Sorter {
   }
 
   *#sort(): Work {
-    const { memory, budget } = this.#resources;
+    const { memory, pacer } = this.#resources;
     const places = yield* sortedPlaces(
       this.#results.length,
       this.#count,
@@ -59,7 +59,7 @@ export class Sorter {
     for (const place of places) {
       kept.push(this.#at(place));
       weight += this.#weigh(this.#at(place));
-      if (budget.settle()) yield;
+      if (pacer.settle()) yield;
     }
     memory.release(places.byteLength + this.#weight - weight);
     this.#results = kept;
@@ -69,7 +69,7 @@ export class Sorter {
 
   /** Ties are broken by row number, in the direction of the last sort key. */
   #compare(a: Result, b: Result): number {
-    noteProgress();
+    noteWork();
     let lastSign = 0;
     for (const { slot, sign } of this.#orders) {
       const order = compareSortKeys(a.values[slot], b.values[slot], sign);
@@ -87,7 +87,7 @@ export class Sorter {
   }
 
   #weigh({ weight }: Result): number {
-    this.#resources.budget.spendTime(weight);
+    this.#resources.pacer.spendTime(weight);
     return weight;
   }
 

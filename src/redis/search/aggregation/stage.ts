@@ -4,14 +4,14 @@
  */
 import type { Prng } from '../../../common/util/prng.ts';
 import type { SearchDocument } from '../document.ts';
-import { type Budget, OPERATION_BYTES } from '../expressions/budget.ts';
+import { type Pacer, OPERATION_BYTES } from '../expressions/pacer.ts';
 import { type Value, weightOf } from '../expressions/value.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { Work } from '../work.ts';
 
 export interface Resources {
   readonly memory: MemoryAccount;
-  readonly budget: Budget;
+  readonly pacer: Pacer;
   readonly random: Prng;
 }
 
@@ -58,12 +58,12 @@ export interface Sink {
 
 export class Stage {
   readonly operations: Operation[] = [];
-  readonly #budget: Budget;
+  readonly #pacer: Pacer;
   #place = 0;
   #isFull = false;
 
-  constructor(budget: Budget) {
-    this.#budget = budget;
+  constructor(pacer: Pacer) {
+    this.#pacer = pacer;
   }
 
   /** Adds an operation that skips `offset` results, passes the next `count`, and then stops reading the source. */
@@ -92,7 +92,7 @@ export class Stage {
       const rest = source.complete
         ? this.#passAfter(source.complete(result), result, sink)
         : this.#pass(result, sink);
-      if (this.#budget.settle() || rest !== undefined) return rest;
+      if (this.#pacer.settle() || rest !== undefined) return rest;
     }
     return undefined;
   }
@@ -103,7 +103,7 @@ export class Stage {
   }
 
   #pass(result: Result, sink: Sink): Work | undefined {
-    this.#budget.spendTime((this.operations.length + result.values.length) * OPERATION_BYTES);
+    this.#pacer.spendTime((this.operations.length + result.values.length) * OPERATION_BYTES);
     if (!this.operations.every((operation) => operation(result))) return undefined;
     result.document = undefined;
     return sink.add(result);

@@ -10,7 +10,7 @@ import { Refusal } from '../../keyspace/refusal.ts';
 import type { Aggregated } from '../aggregation/aggregate.ts';
 import type { Definition } from '../definition/definition.ts';
 import { searchError } from '../errors.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { Work } from '../work.ts';
 
 export const CURSORS_MAX = 128;

@@ -8,7 +8,7 @@ import { Moment } from '../index/moment.ts';
 import { covers } from '../index/prefix-tree.ts';
 import type { SearchIndex } from '../index/search-index.ts';
 import type { Snapshot } from '../index/snapshot.ts';
-import { MemoryAccount } from '../memory.ts';
+import { MemoryAccount } from '../../../common/memory/account.ts';
 import type { SearchSettings } from '../settings.ts';
 import { interimReply, interimIn } from '../steps.ts';
 import type { Work } from '../work.ts';

@@ -2,6 +2,7 @@
  * Runs a search job. If the caller can resume the job with a later request (`Call.step` is set), it runs for one time
  * slice. Otherwise, as in a transaction or script, it runs to completion, within the script time limit.
  */
+import { draw, MEASURED_BYTES } from '../../../common/memory/drawing.ts';
 import { fault } from '../../../common/fault.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { below } from '../../../common/util/prng.ts';
@@ -46,13 +47,12 @@ export function runJob({ step, host: { state }, writeSet }: Call, job: Job, prog
   const sliceMs = state.jobs.isFull ? SLICE_MS : Math.max(SHARE_MS_MIN, SLICE_MS / (state.jobs.size + 1));
   const isLate: (nowMs: number) => boolean =
     step === undefined ? writeSet.timer() : state.sliceTimer(sliceMs);
-  // A query that ends within its first slice allocates little, and so is served even if the heap is nearly full.
-  const heapCheckFrom = progress === undefined ? state.clock() + SLICE_MS : -Infinity;
   let isPaused = false;
   try {
+    // Each slice may allocate too little to be measured, but a query keeps what all its slices have allocated.
+    if (progress !== undefined) draw(MEASURED_BYTES);
     const { done, value } = advance(job.work, () => {
       const nowMs = state.clock();
-      if (nowMs > heapCheckFrom) state.checkHeap(nowMs);
       return nowMs > job.deadline || isLate(nowMs);
     });
     if (done === true) return value;

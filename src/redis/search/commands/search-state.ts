@@ -1,14 +1,12 @@
 /** The query state that a slave keeps between commands, such as paused jobs and cursors. It is not replicated. */
 import { fault } from '../../../common/fault.ts';
-import { scaledToAmpleMemory } from '../../../common/memory-limit.ts';
+import { shareOfMemory } from '../../../common/memory/limits.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
-import type { MemoryPool } from '../memory.ts';
+import type { MemoryPool } from '../../../common/memory/account.ts';
 import { Cursors } from './cursors.ts';
 import { Jobs } from './jobs.ts';
 import { ScriptCredit } from './script-credit.ts';
 import { TemporaryIndexes } from './temporary-indexes.ts';
-
-const QUERY_BYTES_MAX = 2 ** 30;
 
 const TOO_MUCH = new Refusal(
   fault(
@@ -17,11 +15,7 @@ const TOO_MUCH = new Refusal(
   ),
 );
 
-const HEAP_FULL = new Refusal(fault('LIMIT', 'the server has too little free memory for this query'));
-const HEAP_CHECK_MS = 10;
-
 export interface Pacing {
-  readonly isHeapFull: () => boolean;
   /** A clock in milliseconds that keeps running during a step of the slave's state machine. */
   readonly clock: () => number;
   /**
@@ -33,7 +27,7 @@ export interface Pacing {
 
 export class SearchState {
   readonly scriptCredit = new ScriptCredit();
-  readonly pool: MemoryPool = { bytes: 0, bytesMax: scaledToAmpleMemory(QUERY_BYTES_MAX), refusal: TOO_MUCH };
+  readonly pool: MemoryPool = { bytes: 0, bytesMax: shareOfMemory(), refusal: TOO_MUCH };
   readonly temporaryIndexes = new TemporaryIndexes(this.pool);
   readonly jobs: Jobs;
   readonly cursors: Cursors;
@@ -41,11 +35,8 @@ export class SearchState {
   readonly created = new Set<string>();
   readonly clock: () => number;
   readonly #sliceSteps: number;
-  readonly #isHeapFull: () => boolean;
-  #heapCheckAt = -Infinity;
 
-  constructor({ clock, sliceSteps, isHeapFull }: Pacing) {
-    this.#isHeapFull = isHeapFull;
+  constructor({ clock, sliceSteps }: Pacing) {
     this.clock = clock;
     this.#sliceSteps = sliceSteps;
     this.jobs = new Jobs(clock);
@@ -64,16 +55,5 @@ export class SearchState {
     this.temporaryIndexes.clear();
     this.jobs.forgetIdle();
     this.cursors.forgetIdle();
-  }
-
-  /**
-   * Queries charge only estimates to `pool`. So they also check the real heap, and a wrong estimate fails a query
-   * instead of crashing the slave.
-   * @throws Refusal if the heap is nearly full.
-   */
-  checkHeap(nowMs: number): void {
-    if (nowMs < this.#heapCheckAt) return;
-    if (this.#isHeapFull()) throw HEAP_FULL;
-    this.#heapCheckAt = nowMs + HEAP_CHECK_MS;
   }
 }

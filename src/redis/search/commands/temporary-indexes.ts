@@ -4,7 +4,7 @@
  * for one version of a document, so they stay valid whatever is written or rolled back.
  */
 import { Contents } from '../index/contents.ts';
-import type { MemoryPool } from '../memory.ts';
+import type { MemoryPool } from '../../../common/memory/account.ts';
 import type { Definition } from '../definition/definition.ts';
 
 export class TemporaryIndexes {

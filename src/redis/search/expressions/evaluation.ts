@@ -3,7 +3,7 @@
  * says how to read a row's properties.
  */
 import { unreachable } from '../../../common/invariant.ts';
-import { type Budget, OPERATION_BYTES } from './budget.ts';
+import { type Pacer, OPERATION_BYTES } from './pacer.ts';
 import { EvaluationError } from './evaluation-error.ts';
 import { FUNCTIONS } from './functions/table.ts';
 import { OPERATORS } from './operators.ts';
@@ -11,7 +11,7 @@ import type { Expression, Operation } from './parser.ts';
 import { isArray, isTrue, NULL, numberOf, singleOf, type Value } from './value.ts';
 
 export interface Scope<Result> {
-  readonly budget: Budget;
+  readonly pacer: Pacer;
   /** @throws Refusal if no result can have the property. */
   readerOf(name: string): (result: Result) => Value | undefined;
   /** Returns a function that lists the query terms found in a result's document. */
@@ -55,14 +55,14 @@ const failing =
   };
 
 /**
- * Compiles an operand, and charges its size to the budget on each evaluation, because operators and functions take time
+ * Compiles an operand, and charges its size to the pacer on each evaluation, because operators and functions take time
  * proportional to that size.
  */
 function operandOf<Result>(expression: Expression, scope: Scope<Result>): Evaluator<Result> {
   const evaluate = evaluatorOf(expression, scope);
   return (result) => {
     const value = singleOf(evaluate(result));
-    scope.budget.spend(OPERATION_BYTES + comparedBytesOf(value));
+    scope.pacer.spend(OPERATION_BYTES + comparedBytesOf(value));
     return value;
   };
 }
@@ -85,7 +85,7 @@ function chainOf<Result>(
   }));
   return (result) => {
     let value = start(result);
-    scope.budget.spendTime(links.length * OPERATION_BYTES);
+    scope.pacer.spendTime(links.length * OPERATION_BYTES);
     for (const { operator, compute, right } of links) {
       if (operator === '||' && isTrue(value)) value = 1;
       else if (operator === '&&' && !isTrue(value)) value = 0;
@@ -103,7 +103,7 @@ function callOf<Result>(name: string, args: readonly Expression[], scope: Scope<
   const operands = args.map((arg) => operandOf(arg, scope));
   const valuesOf = (result: Result): Value[] => operands.map((operand) => operand(result));
   const call = FUNCTIONS.get(name);
-  if (call !== undefined) return (result) => call(valuesOf(result), scope.budget);
+  if (call !== undefined) return (result) => call(valuesOf(result), scope.pacer);
   if (name === 'case') return caseOf(operands);
   const termsOf = scope.termsReader();
   return (result) => matchedTerms(valuesOf(result), termsOf(result));

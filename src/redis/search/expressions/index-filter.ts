@@ -2,7 +2,7 @@
 import { type Definition, fieldNamed } from '../definition/definition.ts';
 import type { SearchDocument } from '../document.ts';
 import { valueOf } from '../results/loading.ts';
-import { Budget } from './budget.ts';
+import { Pacer } from './pacer.ts';
 import { EvaluationError } from './evaluation-error.ts';
 import { evaluatorOf, type Scope } from './evaluation.ts';
 import { parseExpression, type Expression, type Operation } from './parser.ts';
@@ -26,14 +26,14 @@ export function filterOf(
   definition: Definition,
 ): ((key: string, document: SearchDocument) => boolean) | undefined {
   if (definition.filter === undefined) return undefined;
-  const budget = new Budget(undefined, FILTER_MIB_MAX);
+  const pacer = new Pacer(undefined, FILTER_MIB_MAX);
   const holds = conditionOf(parseExpression(definition.filter), {
-    budget,
-    readerOf: (name) => readerOf(name, definition, budget),
+    pacer,
+    readerOf: (name) => readerOf(name, definition, pacer),
     termsReader: () => () => [],
   });
   return (key, document) => {
-    budget.settle();
+    pacer.settle();
     try {
       return holds({ key, document });
     } catch (error) {
@@ -91,13 +91,13 @@ function termOf(expression: Expression, scope: Scope<Candidate>): Condition {
 function readerOf(
   name: string,
   definition: Definition,
-  budget: Budget,
+  pacer: Pacer,
 ): (candidate: Candidate) => Value | undefined {
   if (name === '__key') return ({ key }) => key;
   const identifier = fieldNamed(definition, name)?.identifier ?? name;
   return ({ document }) => {
-    if (document.kind === 'HASH') return budget.loaded(document.get(identifier)?.toString('latin1'));
+    if (document.kind === 'HASH') return pacer.loaded(document.get(identifier)?.toString('latin1'));
     const [first] = identifier.startsWith('$') ? document.select(identifier) : [];
-    return budget.loaded(first && valueOf(first));
+    return pacer.loaded(first && valueOf(first));
   };
 }

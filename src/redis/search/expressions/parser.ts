@@ -1,5 +1,5 @@
 /** The grammar of the expressions of APPLY and FILTER. */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { searchError, searchLimit } from '../errors.ts';
 import { isFunction } from './functions/table.ts';
@@ -133,7 +133,7 @@ class Parser {
 
   /** Consumes and returns the current token. */
   #next(): Token {
-    noteProgress();
+    noteWork();
     const left = this.#token;
     this.#token = this.#tokens.next().value ?? { kind: 'end', text: this.#near, offset: left.offset };
     if (this.#token.kind !== 'sign') this.#near = this.#token.text;

@@ -5,7 +5,7 @@
  * Buckets are append-only. A full bucket is replaced by two new ones and left unchanged, so a paused query can keep
  * using the buckets that it already holds.
  */
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 
 const BUCKET_LENGTH_MAX = 1024;

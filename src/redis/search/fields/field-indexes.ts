@@ -2,6 +2,7 @@
  * The per-field indexes of one search index. Each document version is identified by a row number. A document is read
  * and validated in full before any of its fields is added.
  */
+import { draw, BUFFER_BYTES } from '../../../common/memory/drawing.ts';
 import { invariant, unreachable } from '../../../common/invariant.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
 import {
@@ -17,7 +18,7 @@ import {
 import { languageNamed, isUnsupportedLanguage } from '../definition/languages.ts';
 import type { SearchDocument } from '../document.ts';
 import type { RowList } from '../index/visible-rows.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import { Lists } from '../structures/lists.ts';
 import { TextIndex } from '../text/text-index.ts';
@@ -28,7 +29,7 @@ import { SortValues } from './sort-values.ts';
 import { TagIndex } from './tag-index.ts';
 import { type Reading, ValueReader } from './values.ts';
 import type { Work } from '../work.ts';
-import { metered } from './metered-document.ts';
+import { withReadLimit, readRefusably } from './read-limit.ts';
 
 export interface Stemming {
   readonly work: Work;
@@ -84,6 +85,11 @@ const bytesOf = (values: readonly (number | Buffer)[]): number =>
 const firstOf = <Value>(reading: Reading<Value>): Value | undefined =>
   typeof reading === 'object' ? reading.first : undefined;
 
+function copyOf(value: Buffer): Buffer {
+  draw(value.length, BUFFER_BYTES);
+  return Buffer.from(value);
+}
+
 export class FieldIndexes {
   readonly text: TextIndex;
   readonly #definition: Definition;
@@ -135,9 +141,8 @@ export class FieldIndexes {
    * @throws Refusal if the memory is exhausted.
    */
   add(row: number, document: SearchDocument): IndexingFailure | undefined {
-    const draft = this.#draftOf(row, document);
-    const failure = this.#read(draft, document);
-    if (failure !== undefined) return failure;
+    const draft = readRefusably(() => this.#read(this.#draftOf(row, document), document));
+    if ('message' in draft) return draft;
     if (this.#isEmpty) this.#memory.take(this.#readers.length * FIELD_BYTES);
     this.#isEmpty = false;
     for (const add of draft.additions) add();
@@ -161,6 +166,10 @@ export class FieldIndexes {
    * text than `bytesMin`, or exceeds `DOCUMENT_MIB_MAX`.
    */
   stemmingOf(document: SearchDocument, bytesMin: number): Stemming | undefined {
+    return readRefusably(() => this.#stemmingOf(document, bytesMin));
+  }
+
+  #stemmingOf(document: SearchDocument, bytesMin: number): Stemming | undefined {
     const draft = this.#draftOf(0, document);
     for (const { field, reader } of this.#readers) {
       const isStemmed = isIndexedText(field) && !field.flags.has('NOSTEM');
@@ -173,7 +182,7 @@ export class FieldIndexes {
     if (draft.bytes <= bytesMin) return undefined;
     this.#readLanguageAndScore(draft);
     // Copy the values, because the document's buffers are invalid after a yield.
-    const texts = draft.texts.flatMap(({ values }) => values.map((value) => Buffer.from(value)));
+    const texts = draft.texts.flatMap(({ values }) => values.map(copyOf));
     return { work: this.text.vocabulary.learn(texts, draft.language), bytes: draft.bytes };
   }
 
@@ -181,7 +190,7 @@ export class FieldIndexes {
     const { language, score } = this.#definition;
     return {
       row,
-      document: metered(document),
+      document: withReadLimit(document),
       texts: [],
       additions: [],
       records: 0,
@@ -242,7 +251,7 @@ export class FieldIndexes {
     return index;
   }
 
-  #read(draft: Draft, unmetered: SearchDocument): IndexingFailure | undefined {
+  #read(draft: Draft, unlimited: SearchDocument): IndexingFailure | Draft {
     let current: Field | undefined;
     try {
       this.#readLanguageAndScore(draft);
@@ -251,10 +260,10 @@ export class FieldIndexes {
         const message = this.#readField(draft, field, reader);
         if (message !== undefined) return { field, message };
         if (draft.bytes > DOCUMENT_MIB_MAX << 20) return { field, message: TOO_LARGE };
-        if (field.flags.has('INDEXMISSING') && !reader.isIn(unmetered))
+        if (field.flags.has('INDEXMISSING') && !reader.isIn(unlimited))
           draft.additions.push(() => this.#missing.push(field.place, draft.row));
       }
-      return undefined;
+      return draft;
     } catch (thrown) {
       // A JSON path that exceeds its limits fails only this document, not the whole index.
       if (thrown instanceof Refusal) return { field: current, message: thrown.failure.text };

@@ -2,12 +2,12 @@
  * The index of a GEO field. Points are stored as geohashes, so a radius query scans a few numeric ranges and then
  * checks each point's distance.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { endOf } from '../../commands/parse/double.ts';
 import { cellOf, DEPTH_MAX, isOnMap, type Point, pointOf, scoresIn } from '../../types/geo/geohash.ts';
 import { circle, type Shape } from '../../types/geo/shapes.ts';
 import type { RowList } from '../index/visible-rows.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { GeoRadius } from '../query/query.ts';
 import type { Scope } from '../structures/row-lists.ts';
 import type { Work } from '../work.ts';
@@ -43,7 +43,7 @@ export class GeoIndex {
 export function pointsOf(values: readonly Buffer[]): readonly Point[] | string {
   const points: Point[] = [];
   for (const value of values) {
-    noteProgress();
+    noteWork();
     if (value.length > POINT_BYTES_MAX) return `Geo string cannot be longer than ${POINT_BYTES_MAX} bytes`;
     const gap = value.toString('latin1').search(/[ ,]/);
     const longitude = endOf(value.subarray(0, gap));

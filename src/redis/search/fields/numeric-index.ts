@@ -5,7 +5,7 @@
  */
 import { noteProgress } from '../../../common/progress.ts';
 import type { RowList } from '../index/visible-rows.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import { filtered, ordered, restricted, type Scope } from '../structures/row-lists.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';

@@ -1,6 +1,6 @@
 /** One field's value for each row (document version), so that sorting and grouping need not read the documents. */
 import type { Field } from '../definition/definition.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import { Texts } from '../structures/texts.ts';
 import type { Values } from './values.ts';

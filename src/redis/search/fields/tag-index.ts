@@ -2,7 +2,7 @@
 import { noteProgress } from '../../../common/progress.ts';
 import type { TagField } from '../definition/definition.ts';
 import type { RowList, VisibleRows } from '../index/visible-rows.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { Pattern } from '../query/query.ts';
 import { Dictionary } from '../structures/dictionary.ts';
 import { expand, withPrefix } from '../structures/expansion.ts';

@@ -2,8 +2,10 @@
  * Reads a document's values for one field, and checks their types. On failure, the functions return the error message
  * as a string.
  */
+import { BUFFER_BYTES } from '../../../common/memory/drawing.ts';
+import type { Meter } from '../../../common/memory/meter.ts';
 import { doubleOf } from '../../commands/parse/double.ts';
-import { checkMatches } from '../../types/json/budget.ts';
+import { checkMatches } from '../../types/json/costs.ts';
 import * as json from '../../types/json/document/node.ts';
 import { unquoted } from '../../types/json/text/strings.ts';
 import type { SearchDocument } from '../document.ts';
@@ -24,16 +26,20 @@ interface JsonType<Value> {
   /** Converts a node to a value. Returns undefined if the node has the wrong JSON type. */
   readonly valueOf: (node: json.Node) => Value | undefined;
   readonly elementError: string;
+  /** The heap that one value takes in a list. */
+  readonly bytes: number;
 }
 
 const STRINGS: JsonType<Buffer> = {
   valueOf: (node) => (json.isString(node) ? unquoted(json.textOf(node)) : undefined),
   elementError: 'TEXT/TAG fields can only contain strings or nulls',
+  bytes: BUFFER_BYTES,
 };
 
 const NUMBERS: JsonType<number> = {
   valueOf: (node) => (json.isNumber(node) ? Number(json.digitsOf(node)) : undefined),
   elementError: 'NUMERIC fields can only contain numeric or nulls',
+  bytes: 16,
 };
 
 /** An error quotes at most this much of a value, because the index keeps its last error in memory. */
@@ -52,7 +58,7 @@ export class ValueReader {
   }
 
   strings(document: SearchDocument): Reading<Buffer> {
-    if (document.kind === 'JSON') return valuesOf(document.select(this.#identifier), STRINGS);
+    if (document.kind === 'JSON') return valuesOf(document.select(this.#identifier), STRINGS, document.meter);
     const bytes = document.get(this.#identifier);
     return bytes && single(bytes);
   }
@@ -62,11 +68,13 @@ export class ValueReader {
     if (document.kind === 'HASH') return this.strings(document);
     const nodes = document.select(this.#identifier);
     const only = nodes.length === 1 ? nodes[0] : undefined;
-    return only && json.isBoolean(only) ? single(json.textOf(only)) : valuesOf(nodes, STRINGS);
+    return only && json.isBoolean(only)
+      ? single(json.textOf(only))
+      : valuesOf(nodes, STRINGS, document.meter);
   }
 
   numbers(document: SearchDocument): Reading<number> {
-    if (document.kind === 'JSON') return valuesOf(document.select(this.#identifier), NUMBERS);
+    if (document.kind === 'JSON') return valuesOf(document.select(this.#identifier), NUMBERS, document.meter);
     const bytes = document.get(this.#identifier);
     if (bytes === undefined) return undefined;
     const value = doubleOf(bytes);
@@ -77,11 +85,11 @@ export class ValueReader {
 
 const single = <Value>(value: Value): Values<Value> => ({ all: [value], first: value, isMulti: false });
 
-function valuesOf<Value>(nodes: readonly json.Node[], type: JsonType<Value>): Reading<Value> {
+function valuesOf<Value>(nodes: readonly json.Node[], type: JsonType<Value>, meter: Meter): Reading<Value> {
   const node = nodes[0];
   if (node === undefined) return undefined;
-  if (nodes.length > 1 || json.isNull(node)) return multiple((visit) => nodes.every(visit), type);
-  if (json.isArray(node)) return multiple((visit) => json.everyChild(node, visit), type);
+  if (nodes.length > 1 || json.isNull(node)) return multiple((visit) => nodes.every(visit), type, meter);
+  if (json.isArray(node)) return multiple((visit) => json.everyChild(node, visit), type, meter);
   const value = type.valueOf(node);
   return value === undefined ? `Invalid JSON type: ${useOf(node)}` : single(value);
 }
@@ -90,6 +98,7 @@ function valuesOf<Value>(nodes: readonly json.Node[], type: JsonType<Value>): Re
 function multiple<Value>(
   every: (visit: (node: json.Node) => boolean) => boolean,
   type: JsonType<Value>,
+  meter: Meter,
 ): Reading<Value> {
   const all: Value[] = [];
   let first: Value | undefined;
@@ -97,6 +106,7 @@ function multiple<Value>(
   const isValid = every((node) => {
     const value = type.valueOf(node);
     if (count === 0) first = value;
+    meter.take(type.bytes);
     checkMatches((count += 1));
     if (value !== undefined) all.push(value);
     return value !== undefined || json.isNull(node);

@@ -12,6 +12,7 @@
  *   2. Stale keys get their rows in the order of their last writes, after all existing rows (protocol, Q14).
  *   3. Any error other than one document's indexing failure sets `broken`, after which no query is answered.
  */
+import { apart, OutOfMemory } from '../../../common/memory/drawing.ts';
 import type { Key } from '../../../common/ids.ts';
 import { Deque } from '../../../common/util/deque.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
@@ -23,7 +24,7 @@ import type { ReadView } from '../../keyspace/write-set.ts';
 import type { Definition } from '../definition/definition.ts';
 import { filterOf } from '../expressions/index-filter.ts';
 import { FieldIndexes, type IndexingFailure, type Stemming } from '../fields/field-indexes.ts';
-import { MemoryAccount, type MemoryPool } from '../memory.ts';
+import { MemoryAccount, type MemoryPool } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import { Dictionary } from '../structures/dictionary.ts';
 import { documentOf, entryAt, isOfKeyType } from './documents.ts';
@@ -243,13 +244,13 @@ export class Contents {
 
   /**
    * Runs a change, and records any error in `broken` instead of throwing. The owner of the contents checks `broken`
-   * afterwards.
+   * afterwards. A command that runs out of memory is not aborted within a change, since all commands share the index.
    */
   #change<Result>(change: () => Result): Result | undefined {
     try {
-      return this.broken === undefined ? change() : undefined;
+      return this.broken === undefined ? apart(false, change) : undefined;
     } catch (error) {
-      this.broken = { error };
+      this.broken = { error: error instanceof OutOfMemory ? this.#pool.refusal : error };
       return undefined;
     }
   }

@@ -1,4 +1,6 @@
 /** Opens the hash or JSON document that a key holds, for indexing and for results. */
+import { searchLimit } from '../errors.ts';
+import { shareOfMemory } from '../../../common/memory/limits.ts';
 import type { Key } from '../../../common/ids.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 import { type Entry, isOfType } from '../../keyspace/entry.ts';
@@ -10,7 +12,7 @@ import { type ReadView, WriteSet } from '../../keyspace/write-set.ts';
 import { Hash } from '../../types/hash/hash.ts';
 import { withTimes } from '../../types/hash/timed-hash.ts';
 import { hashType } from '../../types/hash/type.ts';
-import { Budget, BYTES_A_STEP } from '../../types/json/budget.ts';
+import { BYTES_A_STEP, jsonMeterOf, stepsFor } from '../../types/json/costs.ts';
 import { Document } from '../../types/json/document/document.ts';
 import { select } from '../../types/json/path/selection.ts';
 import { jsonType } from '../../types/json/type.ts';
@@ -82,16 +84,21 @@ const STEPS_MAX = 1 << 22;
 /** The cost of parsing one byte of a path, expressed in bytes of document read. */
 const PARSING_COST = 2 * BYTES_A_STEP;
 
+const TOO_MANY_VALUES = searchLimit(
+  'the values that are read from one document may take a quarter of the memory, and at most 1 GiB',
+);
+
 function jsonOf(name: Key, entry: Entry, data: WriteSet): JsonDocument {
   const document = new Document(name, entry, data);
-  const budget = new Budget(data, STEPS_MAX);
+  const meter = jsonMeterOf(data, { steps: STEPS_MAX, bytes: shareOfMemory(), tooMuch: TOO_MANY_VALUES });
   return {
     kind: 'JSON',
+    meter,
     text: () => document.text(),
     select(text) {
       const path = pathOf(text);
-      budget.spend(text.length * PARSING_COST);
-      return path === undefined ? [] : select(document.root, path.steps, budget);
+      meter.spend(stepsFor(text.length * PARSING_COST));
+      return path === undefined ? [] : select(document.root, path.steps, meter);
     },
   };
 }

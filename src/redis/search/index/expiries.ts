@@ -5,7 +5,7 @@
 import type { Entry } from '../../keyspace/entry.ts';
 import { lifetimeOf } from '../../keyspace/field-times.ts';
 import { NEVER } from '../../keyspace/time.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import type { LiveRows } from './live-rows.ts';
 

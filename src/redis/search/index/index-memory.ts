@@ -12,7 +12,7 @@
  */
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { oldestFirst } from '../catalog.ts';
-import type { MemoryPool } from '../memory.ts';
+import type { MemoryPool } from '../../../common/memory/account.ts';
 import type { SearchIndex } from './search-index.ts';
 
 /**

@@ -8,14 +8,14 @@
  * A row is the index's entry for one document. A provisional row is visible only in snapshots that add it. The first
  * two stages run in the constructor. The last stage can pause, as can the query that follows.
  */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { databaseOf, type Key, nameOf, keyIn } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import type { Changed, Entry } from '../../keyspace/entry.ts';
 import { isGone, lifetimeOf } from '../../keyspace/field-times.ts';
 import { isPast } from '../../keyspace/time.ts';
 import type { ReadView, WriteSet } from '../../keyspace/write-set.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { SearchSettings } from '../settings.ts';
 import type { Work } from '../work.ts';
 import type { Contents } from './contents.ts';
@@ -50,7 +50,7 @@ export class Moment {
     this.#rows = contents.live.borrow();
     const database = writeSet.databaseMap.stored(0);
     for (const [key, entry] of changed) {
-      noteProgress();
+      noteWork();
       if (databaseOf(key) === database && covers(contents.definition, nameOf(key)))
         this.#replace(nameOf(key), entry, writeSet);
     }
@@ -134,7 +134,7 @@ export class Moment {
     const { gone, changed } = contents.rejectedExpiries.dueAt(writeSet.expiredUpTo, ALL_KEYS);
     for (const id of gone) writeSet.noteLapse(contents.rejectedExpiries.endOf(id));
     for (const id of changed) {
-      noteProgress();
+      noteWork();
       const name = contents.nameOf(id);
       if (written.has(keyIn(writeSet.databaseMap.stored(0), name))) continue;
       writeSet.noteLapse(writeSet.expiredUpTo);
@@ -143,7 +143,7 @@ export class Moment {
   }
 
   #hide(row: number): void {
-    noteProgress();
+    noteWork();
     this.#rows.delete(row, this.contents.fields.lengthOf(row));
   }
 }

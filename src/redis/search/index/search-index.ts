@@ -9,7 +9,7 @@ import type { Refusal } from '../../keyspace/refusal.ts';
 import type { Definition } from '../definition/definition.ts';
 import type { Failures } from '../definition/info.ts';
 import type { IndexingFailure } from '../fields/field-indexes.ts';
-import type { MemoryPool } from '../memory.ts';
+import type { MemoryPool } from '../../../common/memory/account.ts';
 import { Contents } from './contents.ts';
 import type { GuardedView } from './guarded-view.ts';
 import { isExtension } from '../definition/extension.ts';

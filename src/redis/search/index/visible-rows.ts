@@ -7,7 +7,7 @@
  */
 import type { Definition } from '../definition/definition.ts';
 import type { SearchDocument } from '../document.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { SearchSettings } from '../settings.ts';
 
 /** Distinct row numbers in ascending order. The array may share memory with an index, so it must not be modified. */

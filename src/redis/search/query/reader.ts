@@ -1,5 +1,5 @@
 /** The token stream of the query parser. It also resolves parameters and enforces the size limits of a query. */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { type Definition, type Field, fieldNamed } from '../definition/definition.ts';
 import { searchError } from '../errors.ts';
@@ -136,7 +136,7 @@ export class QueryReader {
   }
 
   countToken(): void {
-    noteProgress();
+    noteWork();
     this.#tokens += 1;
     if (this.#tokens > TOKENS_MAX)
       throw searchError(`Query is too wide: it has more than ${TOKENS_MAX} tokens`);

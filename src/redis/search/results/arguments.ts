@@ -1,5 +1,5 @@
 /** Reads a command's arguments in sequence, with RediSearch's number syntax and error messages. */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { endOf } from '../../commands/parse/double.ts';
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { searchError } from '../errors.ts';
@@ -42,7 +42,7 @@ export class Arguments {
   }
 
   skip(): void {
-    noteProgress();
+    noteWork();
     this.#at += 1;
   }
 

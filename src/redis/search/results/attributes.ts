@@ -1,5 +1,5 @@
 /** Reads the fields that FT.SEARCH returns for each document. */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
@@ -114,7 +114,7 @@ export class AttributeReader {
   #addHash(list: Reply[], document: HashDocument): void {
     const all = document.all();
     for (let at = 0; at < all.length; at += 2) {
-      noteProgress();
+      noteWork();
       const name = all[at] ?? EMPTY;
       if (!this.#omitted.some((omitted) => omitted.length === name.length && omitted.equals(name)))
         list.push(name, all[at + 1]);

@@ -2,7 +2,7 @@
  * The attributes of one result, encoded once for both RESP2 and RESP3. Bulk strings are the same in both protocols, so
  * only the array or map header differs.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { Encoded, type ListingWriter, type Reply } from '../../../common/reply.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
 import type { Packed } from '../../keyspace/packed.ts';
@@ -36,7 +36,7 @@ export function encodeStrings(strings: readonly Buffer[]): EncodedPairs {
   );
   let at = putCount(target, 0, strings.length);
   for (const string of strings) {
-    noteProgress();
+    noteWork();
     at = putWord(target, at, string);
   }
   return new EncodedPairs(target, strings.length);
@@ -53,7 +53,7 @@ export function encodeHash(record: Packed): EncodedPairs {
   const target = roomFor(length);
   let at = putCount(target, 0, 2 * size);
   for (let place = 0; place < size; place += 1) {
-    noteProgress();
+    noteWork();
     at = putWordPart(target, at, { bytes, from: record.textStartAt(place), to: record.textEndAt(place) });
     at = putWordPart(target, at, { bytes, from: record.valueStartAt(place), to: record.startOf(place + 1) });
   }

@@ -2,8 +2,8 @@
  * Builds the output of HIGHLIGHT and SUMMARIZE from the offsets of the matching words. Fragment boundaries are the same
  * as in RediSearch.
  */
-import { noteProgress } from '../../../common/progress.ts';
-import type { MemoryAccount } from '../memory.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { isSeparator } from '../text/tokenizer.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';
 import type { Style, Summary } from './highlight-options.ts';
@@ -121,7 +121,7 @@ const nextWord = (text: string, from: number, limit: number): number =>
 function skipped(text: string, from: number, limit: number, what: 'word' | 'separators'): number {
   let at = from;
   while (at !== limit && isSeparator(text.charCodeAt(at)) === (what === 'separators')) {
-    noteProgress();
+    noteWork();
     at += Math.sign(limit - from);
   }
   return at;

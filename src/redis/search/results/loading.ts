@@ -1,5 +1,5 @@
 /** Reads the values of properties from documents, for RETURN, LOAD and SORTBY. */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { doubleOf } from '../../commands/parse/double.ts';
 import * as nodes from '../../types/json/document/node.ts';
@@ -70,7 +70,7 @@ export function loadAll(document: SearchDocument, isMultiValued: boolean): (read
   const all = document.all();
   const textAt = (at: number): string => (all[at] ?? EMPTY).toString('latin1');
   return Array.from({ length: all.length / 2 }, (_, pair) => {
-    noteProgress();
+    noteWork();
     return [textAt(2 * pair), textAt(2 * pair + 1)];
   });
 }

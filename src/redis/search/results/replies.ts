@@ -3,7 +3,7 @@
  * each result is stored once, mostly as encoded bytes. The protocol-specific framing is added when the reply is
  * written.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import {
   Double,
   Failure,
@@ -24,7 +24,7 @@ import { weightOf } from '../../protocol/writer.ts';
 import * as nodes from '../../types/json/document/node.ts';
 import { unquoted } from '../../types/json/text/strings.ts';
 import { isArray, MultiValue, replyOf, singleOf, type Value } from '../expressions/value.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { valueOf } from './loading.ts';
 import { type EncodedPairs, encodeHash, encodeStrings } from './encoded-pairs.ts';
 import type { Packed } from '../../keyspace/packed.ts';
@@ -120,7 +120,7 @@ export class ResultList {
         writer.writeHeader('*', 1 + this.#elements);
         writer.write(total, 2);
         for (const { head, attributes } of this.#results) {
-          noteProgress();
+          noteWork();
           for (const part of head) writer.write(part, 2);
           if (attributes !== undefined) writeAttributes(writer, attributes, 2);
         }
@@ -141,7 +141,7 @@ export class ResultList {
   }
 
   #writeMap(writer: ListingWriter, { head, attributes }: Result): void {
-    noteProgress();
+    noteWork();
     writer.writeHeader('%', head.length + Number(attributes !== undefined) + 1);
     head.forEach((part, at) => {
       writer.write(this.#headNames[at], 3);
@@ -162,7 +162,7 @@ function writeAttributes(writer: ListingWriter, attributes: EncodedPairs | Pairs
 }
 
 function partsOf({ head, attributes }: Result): readonly Reply[] {
-  noteProgress();
+  noteWork();
   if (attributes === undefined) return head;
   return [...head, attributes instanceof Pairs ? attributes : pairsOf(attributes.decoded())];
 }

@@ -2,7 +2,7 @@
  * A pausable top-k sort. Items are identified by their index in the input (their *place*). A heap holds the best items
  * so far, with the worst of them at its root.
  */
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';
 
 /** Compares the items at two places. The result is negative if `a` sorts before `b`. */

@@ -1,5 +1,5 @@
 /** A growable typed array that charges its memory to an account. */
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 
 type Numbers = Uint8Array | Uint32Array | Float32Array | Float64Array;
 

@@ -6,7 +6,7 @@
  */
 import { finalise, fnv1aOfBytes } from '../../../common/util/hash.ts';
 import { bytesOfText, type Part } from '../../../common/util/short-copy.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Texts } from './texts.ts';
 
 const PAGE_LENGTH = 512;

@@ -2,7 +2,7 @@
  * Maps each item id to the item's location: chunk, offset and length. The table is split into pages, so growing it
  * copies at most one page.
  */
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 
 const PAGE_BITS = 14;
 const PAGE_MASK = (1 << PAGE_BITS) - 1;

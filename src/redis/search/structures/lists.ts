@@ -3,7 +3,7 @@
  * whose sizes are powers of two, and a long list has its own chunk. A block that a list has outgrown is never reused,
  * because a paused query may still read it.
  */
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Extents } from './extents.ts';
 
 const SHARED_LENGTH_MAX = 128;

@@ -4,7 +4,7 @@
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { putPart, type Part } from '../../../common/util/short-copy.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Extents } from './extents.ts';
 
 const CHUNK_BYTES_MIN = 256;

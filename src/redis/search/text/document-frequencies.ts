@@ -7,7 +7,7 @@
  * per 32 rows of the index.
  */
 import { isVisible, type RowList, type VisibleRows } from '../index/visible-rows.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import { seek } from '../structures/row-lists.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';

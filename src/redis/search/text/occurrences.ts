@@ -4,7 +4,7 @@
  * row, and the posting then holds that occurrence inline. Otherwise its low bit is set, and it points into an array
  * that holds the count, the weighted frequency and the occurrences.
  */
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 
 /** An index has at most 128 text fields. */

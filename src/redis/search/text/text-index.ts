@@ -6,7 +6,7 @@
 import { noteProgress } from '../../../common/progress.ts';
 import { type Definition, type TextField, isIndexedText } from '../definition/definition.ts';
 import { isVisible, type RowList } from '../index/visible-rows.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import { Lists } from '../structures/lists.ts';
 import { DocumentFrequencies } from './document-frequencies.ts';

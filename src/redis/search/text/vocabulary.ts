@@ -2,7 +2,7 @@
  * The terms of a text index. A *term* is a word, or a stem prefixed with `+`. Stemming is slow, so each word's stem is
  * cached per language. Stop words have ids too, which saves a second lookup for each word of a document.
  */
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import { Dictionary } from '../structures/dictionary.ts';
 import { STEMMED_LENGTH_MIN, type Stemmer, stemmerOf } from './stemmer.ts';

@@ -8,7 +8,7 @@
  */
 import { invariant } from '../../../common/invariant.ts';
 import type { VectorField } from '../definition/definition.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import { dotOf } from './distance.ts';
 import { PAGE_BYTES_MAX, PAGE_VECTORS_MAX } from './loops.ts';

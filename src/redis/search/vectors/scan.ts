@@ -2,7 +2,7 @@
  * Scans quantized vectors for the rows whose distance may be within a threshold. The scan yields after each page of
  * vectors.
  */
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import type { Work } from '../work.ts';
 import type { Codes } from './codes.ts';

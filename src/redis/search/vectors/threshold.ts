@@ -1,5 +1,5 @@
 /** The cut-off of a vector search: the distance beyond which a row cannot be a result. */
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 
 export interface Threshold {
   readonly value: number;

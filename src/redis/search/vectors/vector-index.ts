@@ -8,7 +8,7 @@ import { noteProgress } from '../../../common/progress.ts';
 import type { VectorField } from '../definition/definition.ts';
 import type { SearchDocument } from '../document.ts';
 import { isVisible, type RowList, type VisibleRows } from '../index/visible-rows.ts';
-import type { MemoryAccount } from '../memory.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { Nearest, VectorRange } from '../query/query.ts';
 import { sortedPlaces } from '../results/sorting.ts';
 import { Column } from '../structures/column.ts';

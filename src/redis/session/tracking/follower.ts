@@ -1,7 +1,7 @@
 /** A client that has sent `CLIENT TRACKING ON`: its options, and which of its commands are tracked. */
 import { fault } from '../../../common/fault.ts';
 import type { Key } from '../../../common/ids.ts';
-import { scaledToMemory } from '../../../common/memory-limit.ts';
+import { scaledToMemory } from '../../../common/memory/limits.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, OK, Pairs, type Reply } from '../../../common/reply.ts';
 import { addAll } from '../../../common/util/add-to.ts';

@@ -1,6 +1,6 @@
 /** The tracking table: which clients have read a key since its last change. */
 import type { Key } from '../../../common/ids.ts';
-import { scaledToMemory } from '../../../common/memory-limit.ts';
+import { scaledToMemory } from '../../../common/memory/limits.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 
 /** The default of `tracking-table-max-keys`. */

@@ -6,10 +6,10 @@
  *     command   u16 database │ u32 words │ word …
  *     word      u32 length │ bytes
  */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { DATABASES_MAX } from '../../../common/ids.ts';
 import { allocate } from '../../../common/util/large-buffers.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
 import { putBytes } from '../../../common/util/short-copy.ts';
 import { joined } from '../../../common/util/slices.ts';
@@ -70,7 +70,7 @@ export class Packer {
     const from = this.#at;
     let to = bytes.writeUInt32BE(args.length, bytes.writeUInt16BE(database, from));
     for (const word of args) {
-      noteProgress();
+      noteWork();
       to = putBytes(bytes, bytes.writeUInt32BE(word.length, to), word);
     }
     this.#at = to;
@@ -95,7 +95,7 @@ export function piecesOf(commands: readonly Part[]): readonly Buffer[] {
       pieces.push(run.bytes.subarray(at, Math.min(run.to, at + PART_BYTES_MAX)));
   };
   for (const command of commands) {
-    noteProgress();
+    noteWork();
     const { bytes, from, to } = packer.pack(command);
     if (bytes !== run.bytes || from !== run.to) {
       endRun();
@@ -190,7 +190,7 @@ function endOf(bytes: Buffer, from: number): number {
 function wordsAt({ bytes, from, to }: ByteRange): readonly Buffer[] {
   const words: Buffer[] = [];
   for (let at = from + HEAD_BYTES; at < to;) {
-    noteProgress();
+    noteWork();
     const start = at + LENGTH_BYTES;
     at = start + bytes.readUInt32BE(at);
     words.push(bytes.subarray(start, at));

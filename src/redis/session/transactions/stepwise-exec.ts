@@ -12,6 +12,7 @@
  * Each step runs as if the client had sent it, but its reply is captured (`protocol/diversion.ts`). Meanwhile the
  * client's later commands wait, and push messages for it are queued behind the EXEC reply.
  */
+import { KeylessReplies } from './keyless-replies.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { isList, NO_LIST, type Reply, OK } from '../../../common/reply.ts';
 import { type CommandSpec, nameOf } from '../../commands/registry.ts';
@@ -99,11 +100,14 @@ export class StepwiseExec {
       return { reply: theirs ?? NO_LIST };
     }
     const parts: Buffer[] = [Buffer.from(`*${this.#plan.all.length}\r\n`)];
+    const keyless = new KeylessReplies();
     for (const [place, command] of this.#plan.all.entries()) {
       noteProgress();
       const answer = yield* this.#answerTo(command, place, theirs);
       // Each reply is encoded in the version of RESP that the commands so far have chosen.
-      parts.push('raw' in answer ? answer.raw : encodeReply(answer.reply, connection.protocol));
+      const raw = 'raw' in answer ? answer.raw : encodeReply(answer.reply, connection.protocol);
+      const failure = this.#plan.sources[place]?.kind === 'here' ? keyless.failureFor(raw.length) : undefined;
+      parts.push(failure === undefined ? raw : encodeReply(failure, connection.protocol));
     }
     for (const text of this.#plan.textsBehindFlush) this.#deps.book.note(text);
     return { raw: Buffer.concat(parts) };

@@ -7,7 +7,10 @@
  * such as PING and PUBLISH, run on the client's server after the rest (see also `stepwise-exec.ts`). This file only
  * queues commands; it neither routes nor runs them.
  */
-import { OR_LESS, scaledToMemory } from '../../../common/memory-limit.ts';
+import { weightOf } from '../../protocol/writer.ts';
+import { KeylessReplies } from './keyless-replies.ts';
+import { hasRoom, memoryFailure } from '../../../common/memory/drawing.ts';
+import { OR_LESS, scaledToMemory } from '../../../common/memory/limits.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { fault } from '../../../common/fault.ts';
 import { type Key, key, keysIn, type Slot, SLOTS } from '../../../common/ids.ts';
@@ -102,6 +105,9 @@ export const EARLIER_TRANSACTION_LIMITS: TransactionLimits = {
     'a transaction has at most 16384 commands and 16 MiB until the upgrade is finished',
   ),
 };
+
+/** Short commands of this size take about a mebibyte of the heap. */
+const MEASURED_STEP_BYTES = 256 << 10;
 
 const NOTHING: readonly Queued[] = [];
 
@@ -219,7 +225,9 @@ export class Transaction {
   }
 
   #queue({ spec, args, database = 0, selects }: Taken): Reply {
+    const before = this.#bytes;
     this.#bytes += packedBytesOf(args);
+    if (this.#tooLong === undefined && !this.#hasRoomSince(before)) this.#refuseForMemory();
     const { commands, bytes, refusal } = this.#limits();
     if (
       this.queued.length >= commands ||
@@ -234,6 +242,17 @@ export class Transaction {
     this.#commands?.push(this.#packer.pack({ spec, args, database: this.#selected ?? database }));
     this.#selected = selects ?? this.#selected;
     return QUEUED;
+  }
+
+  /** Measures the memory whenever the transaction has grown by another `MEASURED_STEP_BYTES`. It is copied once more. */
+  #hasRoomSince(before: number): boolean {
+    const isDue = Math.floor(before / MEASURED_STEP_BYTES) < Math.floor(this.#bytes / MEASURED_STEP_BYTES);
+    return !isDue || hasRoom(this.#bytes);
+  }
+
+  #refuseForMemory(): void {
+    this.#drop([]);
+    this.#tooLong = memoryFailure();
   }
 
   #drop(instead: Queued[] | undefined): void {
@@ -316,8 +335,10 @@ export function answerOfAll(
 ): Reply {
   if (!isList(theirs)) return theirs;
   const answers = theirs.values();
+  const keyless = new KeylessReplies();
   return all.map((command) => {
     if (isOnKeys(command)) return answers.next().value;
-    return command.spec.name === 'unwatch' ? OK : answer(command);
+    const own = command.spec.name === 'unwatch' ? OK : answer(command);
+    return keyless.failureFor(weightOf(own)) ?? own;
   });
 }

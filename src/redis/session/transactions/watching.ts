@@ -4,7 +4,7 @@
  */
 import { fault } from '../../../common/fault.ts';
 import type { Key, Slot } from '../../../common/ids.ts';
-import { OR_LESS, scaledToMemory } from '../../../common/memory-limit.ts';
+import { OR_LESS, scaledToMemory } from '../../../common/memory/limits.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Failure } from '../../../common/reply.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';

@@ -6,9 +6,9 @@
  * their requests. SCAN and RANDOMKEY reuse that code here, with the same cursors, but its requests are answered
  * synchronously.
  */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { databaseOf, type Key, keyBytes, nameOf } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { below } from '../../../common/util/prng.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { matcherOf } from '../../commands/glob.ts';
@@ -32,7 +32,7 @@ const RANDOM_STEPS = 2 ** 32;
 function* unchanged(all: AllKeys, slot: number, after?: Key): Iterable<Found> {
   let passed = 0;
   for (const found of all.committed.entriesIn(all.database, slot, after)) {
-    noteProgress();
+    noteWork();
     if (passed % KEYS_BETWEEN_LOOKS === 0 && all.isLate()) throw TOO_MANY_KEYS;
     passed += 1;
     if (!all.changed.has(found[0])) yield found;
@@ -80,7 +80,7 @@ function pageOf(question: Question, all: AllKeys, data: Data): Reply {
   let seen = 0;
   let last: Key | undefined;
   for (const found of inOrder(all, question.place)) {
-    noteProgress();
+    noteWork();
     if (last !== undefined && seen === question.count) return [keyBytes(last), seen, names];
     seen += 1;
     [last] = found;
@@ -127,7 +127,7 @@ export const keys: Read = (args, data) => {
   };
   for (const found of unchanged(all, 0)) look(found);
   for (const [key, entry] of all.changed) {
-    noteProgress();
+    noteWork();
     if (entry !== undefined && databaseOf(key) === all.database) look([key, entry]);
   }
   return names;
@@ -138,7 +138,7 @@ export const dbsize: Read = (_, data) => {
   if (isLate()) throw TOO_MANY_KEYS;
   let count = committed.countIn(database);
   for (const [key, entry] of changed) {
-    noteProgress();
+    noteWork();
     if (databaseOf(key) === database) count += Number(entry !== undefined) - Number(committed.has(key));
   }
   return count;

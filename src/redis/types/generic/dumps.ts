@@ -9,7 +9,7 @@ import { formatOfPayload, isIntact, payloadOf, valueIn } from '../../rdb/payload
 import { FLAWS } from '../../rdb/values/items.ts';
 import { isLacking } from '../../rdb/values/types.ts';
 import { type Key, key } from '../../../common/ids.ts';
-import { scaledToMemory } from '../../../common/memory-limit.ts';
+import { scaledToMemory } from '../../../common/memory/limits.ts';
 import { Failure, OK } from '../../../common/reply.ts';
 import { notAnInteger, tooLarge } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';

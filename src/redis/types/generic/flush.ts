@@ -6,8 +6,8 @@
  * Outside transactions and scripts, a flush is a series of requests to the partitions (`flush-command.ts`), between
  * which other clients are served.
  */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { databaseOf, isHidden, type Key } from '../../../common/ids.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import type { RangeLimit } from '../../../common/store/ordered-store.ts';
 import { DATABASES_PRESET } from '../../commands/database.ts';
@@ -64,7 +64,7 @@ function flush(args: readonly Buffer[], writeSet: WriteSet, which: 'selected' | 
   let count = 0;
   let bytes = 0;
   for (const [key] of entriesIn(writeSet, which === 'all')) {
-    noteProgress();
+    noteWork();
     if (count % KEYS_BETWEEN_LOOKS === 0 && isLate()) throw TOO_MANY_KEYS;
     count += 1;
     bytes += DELETION_BYTES + key.length;
@@ -87,7 +87,7 @@ export function deleteIfFew(writeSet: WriteSet, isOfAll: boolean, limit: RangeLi
     if (keys.push(key) > limit.records || bytes > limit.bytes) return false;
   }
   for (const key of keys) {
-    noteProgress();
+    noteWork();
     writeSet.delete(writeSet.databaseMap.nameFor(key));
   }
   tellOfFlush(writeSet);

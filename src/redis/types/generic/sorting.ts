@@ -2,9 +2,9 @@
  * SORT and SORT_RO, for lists, sets and sorted sets. The steps are: look up each element's sort key (BY), sort, apply
  * LIMIT, look up the GET patterns for each element, and either return the result or store it as a list (STORE).
  */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type Key } from '../../../common/ids.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
 import { weightOf } from '../../commands/parse/double.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
@@ -63,7 +63,7 @@ function inOrder(elements: readonly Buffer[], ordering: Ordering, data: Data): r
   const search = by === undefined ? itself : bounded(new Gathering(), searchFor(by, data));
   const weigh = isByText ? weighedByText : weighedByNumber;
   const weighed = elements.map((element) => {
-    noteProgress();
+    noteWork();
     return weigh(element, search(element));
   });
   weighed.sort(isDescending ? (one, other) => -compare(one, other) : compare);
@@ -92,7 +92,7 @@ const weighedByNumber: Weigh = (element, weight = EMPTY) => {
 };
 
 function compare(one: Weighed, other: Weighed): number {
-  noteProgress();
+  noteWork();
   if (one.number !== other.number) return one.number < other.number ? -1 : 1;
   if (one.text === other.text) return 0;
   return one.text < other.text ? -1 : 1;

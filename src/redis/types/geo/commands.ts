@@ -1,6 +1,6 @@
 /** The GEO commands. They work on sorted sets whose scores are geohashes (`geohash.ts`). */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { key } from '../../../common/ids.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { Failure, NO_LIST, type Reply } from '../../../common/reply.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -39,7 +39,7 @@ function placesIn(parser: ArgumentParser): readonly Scored[] | Failure {
   if (!parser.hasMore || parser.remaining % 3 !== 0) return syntaxError;
   const places: Scored[] = [];
   while (parser.hasMore) {
-    noteProgress();
+    noteWork();
     places.push({ score: scoreOf(nextPoint(parser)), member: parser.bytes() });
   }
   return parser.finish(places);
@@ -47,7 +47,7 @@ function placesIn(parser: ArgumentParser): readonly Scored[] | Failure {
 
 function pointsOf(members: readonly Buffer[], set: SortedSet): readonly (Point | undefined)[] {
   return members.map((member) => {
-    noteProgress();
+    noteWork();
     const score = set.scoreOf(member);
     return score === undefined ? undefined : pointOf(score);
   });
@@ -74,14 +74,14 @@ function selected(set: SortedSet, { shape, order, count, takesAny }: Query): rea
   if (order === undefined && (takesAny || count === Infinity)) return matches;
   const sign = order === 'desc' ? -1 : 1;
   matches.sort((a, b) => {
-    noteProgress();
+    noteWork();
     return sign * (a.distance - b.distance);
   });
   return matches.slice(0, count);
 }
 
 function replyOf({ member, score, distance }: Match, { details, unit }: Query): Reply {
-  noteProgress();
+  noteWork();
   if (details.size === 0) return member;
   const reply: Reply[] = [member];
   if (details.has('withdist')) reply.push(distanceReply(distance / unit));
@@ -100,7 +100,7 @@ function listedOrStored(set: SortedSet, query: Query | Failure, writeSet: WriteS
     score: query.storesDistances ? distance / query.unit : score,
   }));
   members.sort((a, b) => {
-    noteProgress();
+    noteWork();
     return a.score - b.score || Buffer.compare(a.member, b.member);
   });
   return store(key(query.destination), members, writeSet);

@@ -4,7 +4,7 @@
  * A search reads the cell of the centre and up to eight neighbours, each a range of scores. Cells have the same size
  * and order as in Redis, because unsorted replies and replies to `COUNT … ANY` depend on both.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { Gathering } from '../gathering.ts';
 import type { Scored, SortedSet } from '../zset/sorted-set.ts';
 import { boundsOf, type Cell, cellOf, DEPTH_MAX, pointOf, scoresIn } from './geohash.ts';
@@ -20,7 +20,7 @@ export function matchesIn(set: SortedSet, shape: Shape, countMax: number): Match
   const matches: Match[] = [];
   const gathering = new Gathering();
   for (const { member, score } of candidatesIn(set, cellsCovering(shape))) {
-    noteProgress();
+    noteWork();
     const point = pointOf(score);
     if (!shape.contains(point)) continue;
     gathering.add(member.length, 1);

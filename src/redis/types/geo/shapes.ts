@@ -1,5 +1,5 @@
 /** Distances on a spherical earth, and the search areas: circle, box and polygon. All lengths are in metres. */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import type { Bounds, Point } from './geohash.ts';
 
 /** The value that Redis uses. */
@@ -93,7 +93,7 @@ function centroidOf(vertices: readonly Point[]): Point {
 function isInside(vertices: readonly Point[], { longitude, latitude }: Point): boolean {
   let crossings = 0;
   for (const [index, a] of vertices.entries()) {
-    noteProgress();
+    noteWork();
     const b = vertices.at(index - 1) ?? a;
     if (a.latitude > latitude === b.latitude > latitude) continue;
     const eastward = ((b.longitude - a.longitude) * (latitude - a.latitude)) / (b.latitude - a.latitude);

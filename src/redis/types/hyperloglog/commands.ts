@@ -3,8 +3,8 @@
  *
  * PFCOUNT is a read, so that a follower can answer it. It uses a cached count, but unlike Redis it never stores one.
  */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { key } from '../../../common/ids.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { OK } from '../../../common/reply.ts';
 import { INTEGER_MAX, INTEGER_MIN } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
@@ -69,7 +69,7 @@ function sparseWith(before: Buffer, elements: readonly Buffer[], bytesMax: numbe
 function unionOf(names: readonly Buffer[], data: Data): { registers: Uint8Array; isSparse: boolean } {
   const union = { registers: new Uint8Array(REGISTERS), isSparse: true };
   for (const name of names) {
-    noteProgress();
+    noteWork();
     const value = hyperLogLogAt(name, data)?.value ?? EMPTY_HYPERLOGLOG;
     mergeInto(union.registers, value);
     if (isDense(value)) union.isSparse = false;

@@ -4,7 +4,7 @@
  * The lowest 14 bits of an element's hash choose a register. The element's rank is the position of the lowest 1 among the other
  * 50 bits, and a register keeps the highest rank that it has seen.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 
 const INDEX_BITS = 14;
 export const REGISTERS = 1 << INDEX_BITS;
@@ -23,7 +23,7 @@ function hashOf(element: Buffer): bigint {
   const tail = element.length - (element.length % 8);
   let hash = SEED ^ multiplied(BigInt(element.length));
   for (let at = 0; at < tail; at += 8) {
-    noteProgress();
+    noteWork();
     hash = multiplied(hash ^ multiplied(folded(multiplied(element.readBigUInt64LE(at)))));
   }
   if (tail < element.length)
@@ -32,7 +32,7 @@ function hashOf(element: Buffer): bigint {
 }
 
 export function observationOf(element: Buffer): { readonly index: number; readonly rank: number } {
-  noteProgress();
+  noteWork();
   const hash = hashOf(element);
   let rank = 1;
   for (let rest = Number(hash >> BigInt(INDEX_BITS)); rest % 2 === 0 && rank < RANK_MAX; rest /= 2) rank += 1;

@@ -1,4 +1,5 @@
 /** The commands that change JSON arrays. */
+import { stepsFor } from './costs.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
@@ -53,13 +54,13 @@ type Keys = readonly (Buffer | number)[];
  * The index among the matches of the array that RedisJSON changes last, or -1. RedisJSON changes inner arrays before
  * outer ones, higher indices before lower ones, and members in the order of their names.
  */
-function lastChanged({ matches, budget }: Target): number {
+function lastChanged({ matches, meter }: Target): number {
   let last: { readonly index: number; readonly keys: Keys } | undefined;
   for (const [index, match] of matches.entries()) {
     if (!isArray(match)) continue;
     const keys: (Buffer | number)[] = [];
     for (let node = match; node.parent !== undefined; node = node.parent) {
-      budget.spend(node.at - node.childAt);
+      meter.spend(stepsFor(node.at - node.childAt));
       keys.push(keyOf(node));
     }
     keys.reverse();

@@ -5,7 +5,8 @@
  * applied. If matches are nested or repeated, one change depends on another. The changes are then made in rounds, and
  * each round locates its matches again. An error in any round undoes the whole command.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
+import { takeWritten, SPLICE_BYTES } from './costs.ts';
 import { addAll, addTo } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
@@ -38,19 +39,19 @@ export function changeEach<Result>(
   writeSet: WriteSet,
   changer: Changer<Result>,
 ): readonly (Result | undefined)[] {
-  const { document, matches, budget } = target;
+  const { document, matches, meter } = target;
   const taken = matches.filter((match) => changer.takes?.(match) !== false);
   if (outermost(taken).length === taken.length) return changeTogether(target, writeSet, changer);
   const results = new Array<Result | undefined>(matches.length).fill(undefined);
-  const locations = locationsOf(matches, budget);
+  const locations = locationsOf(matches, meter);
   for (const round of roundsOf(target, changer)) {
     const current = documentAt(document.name, writeSet) ?? document;
     const found = nodesAt(
       current.root,
       round.flatMap((index) => locations[index] ?? []),
-      budget,
+      meter,
     );
-    const ofRound = changeTogether({ document: current, matches: found, budget }, writeSet, changer);
+    const ofRound = changeTogether({ document: current, matches: found, meter }, writeSet, changer);
     round.forEach((index, place) => (results[index] = ofRound[place]));
   }
   return results;
@@ -60,22 +61,22 @@ function changeTogether<Result>(
   {
     document,
     matches,
-    budget,
-  }: Pick<Target, 'document' | 'budget'> & { matches: readonly (Node | undefined)[] },
+    meter,
+  }: Pick<Target, 'document' | 'meter'> & { matches: readonly (Node | undefined)[] },
   writeSet: WriteSet,
   changer: Changer<Result>,
 ): readonly (Result | undefined)[] {
   const splices: Splice[] = [];
   let addedBytes = 0;
   const results = matches.map((match) => {
-    budget.spend();
+    meter.spend();
     if (match === undefined || changer.takes?.(match) === false) return undefined;
     const change = changer.change(match);
     addAll(splices, change.splices);
     for (const { bytes } of change.splices) {
       addedBytes += bytes.length;
-      budget.keepSplice();
-      budget.keepWritten(bytes.length);
+      meter.take(SPLICE_BYTES);
+      takeWritten(meter, bytes.length);
     }
     if (addedBytes > DOCUMENT_BYTES_MAX) throw DOCUMENT_TOO_LARGE;
     return change.result;
@@ -86,7 +87,7 @@ function changeTogether<Result>(
 
 /** A comparator that reports progress, because a path may match millions of values in any order. */
 function difference(one: number, other: number): number {
-  noteProgress();
+  noteWork();
   return one - other;
 }
 
@@ -106,13 +107,13 @@ export function outermost(matches: readonly Node[]): readonly Node[] {
  * depth, and has each value at most once.
  */
 function roundsOf(
-  { matches, budget }: Target,
+  { matches, meter }: Target,
   { takes, first }: Changer<unknown>,
 ): readonly (readonly number[])[] {
   const rounds = new Map<number, number[]>();
   const occurrences = new Map<number, number>();
   matches.forEach((match, index) => {
-    budget.spend();
+    meter.spend();
     if (takes?.(match) === false) return;
     const occurrence = occurrences.get(match.at) ?? 0;
     occurrences.set(match.at, occurrence + 1);
@@ -142,7 +143,7 @@ export function removals(children: readonly Node[]): readonly Splice[] {
   const splices: Splice[] = [];
   let first: Node | undefined;
   children.forEach((child, index) => {
-    noteProgress();
+    noteWork();
     first ??= child;
     if (children[index + 1]?.childAt === child.end + 1) return;
     splices.push(removalOfRun(first, child));

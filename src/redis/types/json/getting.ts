@@ -1,4 +1,6 @@
 /** `JSON.GET` and `JSON.MGET`. Their replies are built from slices of the stored JSON text. */
+import { jsonMeterOf } from './costs.ts';
+import type { Meter } from '../../../common/memory/meter.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure, PerProtocol, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -6,7 +8,6 @@ import { wrongArity } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import { Gathering } from '../gathering.ts';
-import { Budget } from './budget.ts';
 import { Document, documentAt, isDocument } from './document/document.ts';
 import { textOf } from './document/node.ts';
 import { detached } from './document/text.ts';
@@ -57,7 +58,7 @@ export const get: Read = (args, data) => {
   if (options === undefined) return wrongArity('json.get');
   const { paths, indentation, expansion, needsResp3 } = options;
   const document = documentAt(key(argument(args, 1)), data);
-  const answer = new Answer(new Budget(data));
+  const answer = new Answer(jsonMeterOf(data));
   const asText = (): Reply => document && indented(answer.textOfAll(document, paths), indentation);
   if (expansion === undefined) return needsResp3 ? new PerProtocol(noFormatInResp2, asText()) : asText();
   const inResp3 = document && answer.expanded(document, paths, expansion, indentation);
@@ -67,7 +68,7 @@ export const get: Read = (args, data) => {
 /** `key … path`. As in RedisJSON, a key of another type, a missing path and an invalid path all give nil. */
 export const mget: Read = (args, data) => {
   const path = parsePath(argument(args, args.length - 1));
-  const answer = new Answer(new Budget(data));
+  const answer = new Answer(jsonMeterOf(data));
   return args.slice(1, -1).map((word) => {
     const name = key(word);
     const found = data.entry(name);
@@ -78,11 +79,11 @@ export const mget: Read = (args, data) => {
 
 /** Builds a reply, and throws a `Refusal` when that takes too long or the reply becomes too large. */
 class Answer {
-  readonly #budget: Budget;
+  readonly #meter: Meter;
   readonly #gathering = new Gathering();
 
-  constructor(budget: Budget) {
-    this.#budget = budget;
+  constructor(meter: Meter) {
+    this.#meter = meter;
   }
 
   /**
@@ -106,7 +107,7 @@ class Answer {
    * The text of the first match if `isFirstWanted` (undefined if there is none), or else a JSON array of all matches.
    */
   textAt(document: Document, path: Path, isFirstWanted: boolean): Buffer | undefined {
-    const texts = this.#budget.briefly(() => this.#textsAt(document, path, isFirstWanted ? 1 : Infinity));
+    const texts = this.#meter.briefly(() => this.#textsAt(document, path, isFirstWanted ? 1 : Infinity));
     return isFirstWanted ? texts[0] && detached(texts[0]) : listed(texts, '[]');
   }
 
@@ -120,7 +121,7 @@ class Answer {
     return (words.length === 0 ? [undefined] : words).map((word) => {
       const path = pathIn(word);
       if (path instanceof Failure) return [];
-      return targetIn(document, path, this.#budget).matches.map((match) => expanded(match, how));
+      return targetIn(document, path, this.#meter).matches.map((match) => expanded(match, how));
     });
   }
 
@@ -132,7 +133,7 @@ class Answer {
 
   #textsAt(document: Document, path: Path, countMax: number): readonly Buffer[] {
     if (path.steps.length === 0) return [this.#counted(document.text())];
-    const { matches } = targetIn(document, path, this.#budget);
+    const { matches } = targetIn(document, path, this.#meter);
     return matches.slice(0, countMax).map((match) => this.#counted(textOf(match)));
   }
 

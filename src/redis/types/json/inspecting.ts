@@ -2,13 +2,13 @@
  * The commands that describe the values at a path, such as `JSON.TYPE` and `JSON.ARRLEN`. As in RedisJSON, almost every
  * command has its own way of reporting a missing key or path.
  */
+import { jsonMeterOf } from './costs.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure, PerProtocol, type Reply } from '../../../common/reply.ts';
 import { wrongArity } from '../../commands/errors.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { Gathering } from '../gathering.ts';
 import { nearest } from './arrays.ts';
-import { Budget } from './budget.ts';
 import { areEqual } from './comparison.ts';
 import { documentAt } from './document/document.ts';
 import * as nodes from './document/node.ts';
@@ -54,7 +54,7 @@ function inspect(args: readonly Buffer[], data: Data, absences: Absences, replyF
   if (document === undefined) return isLegacy ? absences.legacyKey : absences.key;
   const path = pathIn(args[2]);
   if (path instanceof Failure) return isLegacy && absences.legacyPath === undefined ? undefined : path;
-  const target = targetIn(document, path, new Budget(data));
+  const target = targetIn(document, path, jsonMeterOf(data));
   const otherKind = isLegacy ? absences.legacyKind : undefined;
   return repliesFor(target, (match) => replyFor(match, target) ?? otherKind, absences.legacyPath);
 }
@@ -100,13 +100,13 @@ export const arrIndex: Read = (args, data) => {
   const [start = 0, stop = 0] = args.slice(4).map(indexIn);
   const wanted = nodes.outlinedNodeOf(valueIn(argument(args, 3)).text);
   const absences = { key: noPath, legacyKey: noPath, legacyPath: noPath, legacyKind: notAnArray };
-  return inspect(args, data, absences, (match, { budget }) => {
+  return inspect(args, data, absences, (match, { meter }) => {
     if (!nodes.isArray(match)) return undefined;
     const count = nodes.countOf(match);
     const from = nearest(start, count);
     const to = stop > 0 ? stop : count + stop;
     const isIt = (element: Node): boolean =>
-      element.index >= from && element.index < to && areEqual(element, wanted, 'by-type', budget);
+      element.index >= from && element.index < to && areEqual(element, wanted, 'by-type', meter);
     return nodes.findChild(match, isIt, nodes.between(from, to))?.index ?? -1;
   });
 };

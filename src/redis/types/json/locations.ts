@@ -2,7 +2,8 @@
  * The location of a value: the names and indices that lead to it. Unlike a node, a location survives a change of the
  * document.
  */
-import type { Budget } from './budget.ts';
+import { stepsFor, takeNode } from './costs.ts';
+import type { Meter } from '../../../common/memory/meter.ts';
 import { childAt, isArray, memberOf, nameOf, type Node } from './document/node.ts';
 import { detached } from './document/text.ts';
 
@@ -19,7 +20,7 @@ const LOCATION_BYTES = 128;
 export const keyOf = (node: Node): Buffer | number =>
   node.parent === undefined || isArray(node.parent) ? node.index : nameOf(node);
 
-export function locationsOf(nodes: readonly Node[], budget: Budget): readonly Location[] {
+export function locationsOf(nodes: readonly Node[], meter: Meter): readonly Location[] {
   const containers = new Map<Node, Location>();
   const ofContainer = (container: Node): Location => {
     const location = containers.get(container) ?? ofNode(container);
@@ -27,8 +28,8 @@ export function locationsOf(nodes: readonly Node[], budget: Budget): readonly Lo
     return location;
   };
   const ofNode = (node: Node): Location => {
-    budget.spend();
-    budget.keep(LOCATION_BYTES + node.at - node.childAt);
+    meter.spend();
+    meter.take(LOCATION_BYTES + node.at - node.childAt);
     const key = keyOf(node);
     return {
       parent: node.parent && ofContainer(node.parent),
@@ -47,7 +48,7 @@ function childWith(key: Location['key'], container: Node): Node | undefined {
 export function nodesAt(
   root: Node,
   locations: readonly Location[],
-  budget: Budget,
+  meter: Meter,
 ): readonly (Node | undefined)[] {
   const containers = new Map<Location, Node | undefined>();
   const containerAt = (location: Location): Node | undefined => {
@@ -58,9 +59,9 @@ export function nodesAt(
     if (parent === undefined) return root;
     const container = containerAt(parent);
     if (container === undefined) return undefined;
-    budget.spend(container.outline?.weight);
+    meter.spend(stepsFor(container.outline?.weight));
     const node = childWith(key, container);
-    if (node !== undefined) budget.keepNode(node);
+    if (node !== undefined) takeNode(meter, node);
     return node;
   };
   return locations.map(nodeAt);

@@ -1,4 +1,5 @@
 /** The JSON commands that modify a number, a string or a boolean in place. */
+import { stepsFor } from './costs.ts';
 import { Double, PerProtocol, type Reply } from '../../../common/reply.ts';
 import { INTEGER_MAX, inRange } from '../../commands/parse/integer.ts';
 import { argument } from '../../keyspace/data.ts';
@@ -132,7 +133,7 @@ export const strAppend: Write = (args, writeSet) => {
     takes: nodes.isString,
     change(match) {
       suffix ??= suffixIn(argument(args, hasPath ? 3 : 2));
-      target.budget.spend(match.end - match.at);
+      target.meter.spend(stepsFor(match.end - match.at));
       return {
         splices: [insertion(match.end - 1, suffix.inner)],
         result: lengthOfString(match) + suffix.length,

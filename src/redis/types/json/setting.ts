@@ -1,11 +1,12 @@
 /** The commands that put or remove whole values: `JSON.SET`, `MSET`, `MERGE`, `DEL` and `CLEAR`. */
+import { jsonMeterOf, takeWritten } from './costs.ts';
+import type { Meter } from '../../../common/memory/meter.ts';
 import { type Key, key } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { syntaxError, wrongArity } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { Write, WriteSet } from '../../keyspace/write-set.ts';
-import { Budget } from './budget.ts';
 import { addition, changeEach, outermost, removals, replacement } from './changes.ts';
 import { Document, documentAt, entryOfDocument, storeText } from './document/document.ts';
 import * as nodes from './document/node.ts';
@@ -54,7 +55,7 @@ export const set: Write = (args, writeSet) => {
     else if (condition !== undefined) return syntaxError;
     else if ((condition = parser.takeOneOf(['nx', 'xx'])) === undefined) return syntaxError;
   }
-  return assign(assignmentAt(args, 1, condition), writeSet, new Budget(writeSet));
+  return assign(assignmentAt(args, 1, condition), writeSet, jsonMeterOf(writeSet));
 };
 
 function checkFormat(format: string): void {
@@ -71,21 +72,21 @@ function checkFloatType(type: string): void {
  */
 export const mset: Write = (args, writeSet) => {
   if (args.length % 3 !== 1) return wrongArity('json.mset');
-  const budget = new Budget(writeSet);
+  const meter = jsonMeterOf(writeSet);
   const names = new Set<Key>();
   const assignments = Array.from({ length: (args.length - 1) / 3 }, (_, index) => {
-    budget.keep(PARSED_PATH_FACTOR * argument(args, 2 + 3 * index).length);
+    meter.take(PARSED_PATH_FACTOR * argument(args, 2 + 3 * index).length);
     const assignment = assignmentAt(args, 1 + 3 * index);
     const locations = names.has(assignment.name)
-      ? budget.briefly(() => locationsFor(assignment, writeSet, budget))
+      ? meter.briefly(() => locationsFor(assignment, writeSet, meter))
       : [];
     names.add(assignment.name);
     return { assignment, locations };
   });
   for (const { assignment, locations } of assignments) {
     const { writtenBytes } = writeSet;
-    if (locations !== undefined) budget.briefly(() => assignAt(locations, assignment, writeSet, budget));
-    budget.keepWritten(writeSet.writtenBytes - writtenBytes);
+    if (locations !== undefined) meter.briefly(() => assignAt(locations, assignment, writeSet, meter));
+    takeWritten(meter, writeSet.writtenBytes - writtenBytes);
   }
   return OK;
 };
@@ -97,15 +98,15 @@ export const mset: Write = (args, writeSet) => {
 function locationsFor(
   { name, path }: Assignment,
   writeSet: WriteSet,
-  budget: Budget,
+  meter: Meter,
 ): readonly Location[] | undefined {
   const document = path.steps.length > 0 ? documentAt(name, writeSet) : undefined;
   if (document === undefined) return [];
-  const target = targetIn(document, path, budget);
+  const target = targetIn(document, path, meter);
   // Count a whole slab of Node's buffer pool: a small buffer that we retain keeps its slab alive, including any
   // document text that was loaded into the slab for this path.
-  budget.lastingly(() => budget.keep(Buffer.poolSize));
-  if (target.matches.length > 0) return budget.lastingly(() => locationsOf(target.matches, budget));
+  meter.lastingly(() => meter.take(0, Buffer.poolSize));
+  if (target.matches.length > 0) return meter.lastingly(() => locationsOf(target.matches, meter));
   return orRefuse(placeForNew(target)) && [];
 }
 
@@ -113,16 +114,16 @@ function assignAt(
   locations: readonly Location[],
   assignment: Assignment,
   writeSet: WriteSet,
-  budget: Budget,
+  meter: Meter,
 ): Reply {
   const { name, path, value } = assignment;
   const document = locations.length > 0 ? documentAt(name, writeSet) : undefined;
-  if (document === undefined) return orRefuse(assign(assignment, writeSet, budget));
-  const matches = nodesAt(document.root, locations, budget).filter((node) => node !== undefined);
-  return replaceAll({ document, path, matches, budget }, value, writeSet);
+  if (document === undefined) return orRefuse(assign(assignment, writeSet, meter));
+  const matches = nodesAt(document.root, locations, meter).filter((node) => node !== undefined);
+  return replaceAll({ document, path, matches, meter }, value, writeSet);
 }
 
-function assign({ name, path, value, condition }: Assignment, writeSet: WriteSet, budget: Budget): Reply {
+function assign({ name, path, value, condition }: Assignment, writeSet: WriteSet, meter: Meter): Reply {
   const found = entryOfDocument(name, writeSet);
   if (found === undefined && condition === 'xx') return undefined;
   if (path.steps.length === 0) {
@@ -131,7 +132,7 @@ function assign({ name, path, value, condition }: Assignment, writeSet: WriteSet
     return OK;
   }
   if (found === undefined) throw NOT_AT_ROOT;
-  const target = targetIn(new Document(name, found, writeSet), path, budget);
+  const target = targetIn(new Document(name, found, writeSet), path, meter);
   if (condition !== 'nx' && target.matches.length > 0) return replaceAll(target, value, writeSet);
   return condition === 'xx' ? undefined : addMember(target, value, writeSet);
 }
@@ -153,12 +154,12 @@ interface NewPlace {
 }
 
 /** Where a path would add a new member. Only its last name can be added, and only to an existing value. */
-function placeForNew({ document, path, matches, budget }: Target): NewPlace | Failure | undefined {
+function placeForNew({ document, path, matches, meter }: Target): NewPlace | Failure | undefined {
   if (!isStatic(path)) return notStatic;
   if (matches.length > 0) return undefined;
   const last = path.steps.at(-1);
   if (last?.kind !== 'names') return outOfRange;
-  const [parent] = targetIn(document, { ...path, steps: path.steps.slice(0, -1) }, budget).matches;
+  const [parent] = targetIn(document, { ...path, steps: path.steps.slice(0, -1) }, meter).matches;
   return parent && { parent, names: last.names };
 }
 
@@ -179,12 +180,12 @@ export const merge: Write = (args, writeSet) => {
   if (parser.hasMore) return syntaxError;
   const assignment = assignmentAt(args, 1);
   const { name, path, value } = assignment;
-  const budget = new Budget(writeSet);
+  const meter = jsonMeterOf(writeSet);
   const document = documentAt(name, writeSet);
-  if (document === undefined) return assign(assignment, writeSet, budget);
-  const target = targetIn(document, path, budget);
+  if (document === undefined) return assign(assignment, writeSet, meter);
+  const target = targetIn(document, path, meter);
   if (target.matches.length === 0) return addMember(target, value, writeSet);
-  const splicesFor = mergePatch(value.text, budget);
+  const splicesFor = mergePatch(value.text, meter);
   changeEach(target, writeSet, {
     first: 'outer',
     change(match) {
@@ -201,7 +202,7 @@ export const del: Write = (args, writeSet) => {
   if (found === undefined) return 0;
   const path = orRefuse(pathIn(args[2]));
   if (path.steps.length === 0) return Number(writeSet.delete(name));
-  const { document, matches } = targetIn(new Document(name, found, writeSet), path, new Budget(writeSet));
+  const { document, matches } = targetIn(new Document(name, found, writeSet), path, jsonMeterOf(writeSet));
   const removed = outermost(matches);
   if (removed.length > 0) document.change(removals(removed), writeSet);
   return removed.length;

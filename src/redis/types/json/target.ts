@@ -1,9 +1,10 @@
 /** Resolves the target of a JSON command: its document, its path, and the values that the path matches. */
+import { jsonMeterOf, stepsFor } from './costs.ts';
+import type { Meter } from '../../../common/memory/meter.ts';
 import { key } from '../../../common/ids.ts';
 import type { Failure, Reply } from '../../../common/reply.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
-import { Budget } from './budget.ts';
 import { type Document, documentAt } from './document/document.ts';
 import { depthOf, type Node } from './document/node.ts';
 import { NO_KEY, NOT_AN_INTEGER, orRefuse, TOO_DEEP } from './errors.ts';
@@ -16,7 +17,7 @@ export interface Target {
   readonly document: Document;
   readonly path: Path;
   readonly matches: readonly Node[];
-  readonly budget: Budget;
+  readonly meter: Meter;
 }
 
 /** Parses an optional path argument. The default is the root in legacy syntax (`.`). */
@@ -26,11 +27,11 @@ export const pathIn = (word: Buffer | undefined): Path | Failure =>
 export const isLegacyWord = (word: Buffer | undefined): boolean => word === undefined || isLegacy(word);
 
 /** @throws Refusal if the path takes too long. */
-export const targetIn = (document: Document, path: Path, budget: Budget): Target => ({
+export const targetIn = (document: Document, path: Path, meter: Meter): Target => ({
   document,
   path,
-  matches: select(document.root, path.steps, budget),
-  budget,
+  matches: select(document.root, path.steps, meter),
+  meter,
 });
 
 /**
@@ -39,7 +40,7 @@ export const targetIn = (document: Document, path: Path, budget: Budget): Target
  */
 export function targetOf(args: readonly Buffer[], data: Data, path = args[2]): Target | undefined {
   const document = documentAt(key(argument(args, 1)), data);
-  return document && targetIn(document, orRefuse(pathIn(path)), new Budget(data));
+  return document && targetIn(document, orRefuse(pathIn(path)), jsonMeterOf(data));
 }
 
 /** @throws Refusal if the key does not exist. */
@@ -52,13 +53,13 @@ export function existing(target: Target | undefined): Target {
  * Returns a list with the reply for each match. A legacy path gets only the reply for its first match, or `missing`.
  */
 export function repliesFor(
-  { path, matches, budget }: Target,
+  { path, matches, meter }: Target,
   replyFor: (match: Node) => Reply,
   missing: Reply,
 ): Reply {
   if (path.isLegacy) return matches[0] === undefined ? missing : replyFor(matches[0]);
   return matches.map((match) => {
-    budget.spend(match.outline === undefined ? match.end - match.at : 0);
+    meter.spend(stepsFor(match.outline === undefined ? match.end - match.at : 0));
     return replyFor(match);
   });
 }

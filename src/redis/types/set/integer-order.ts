@@ -5,7 +5,7 @@
  * A small set (a single record) is kept sorted as members are added. Sets in B+ tree pages, and records from earlier
  * versions or from dumps, are sorted when they are read.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { countWhile, type Packed } from '../../keyspace/packed.ts';
 import { asOnePage, ItemsOn, type Visited } from '../../keyspace/pages/items.ts';
 import { nameIn } from '../../keyspace/pages/names.ts';
@@ -37,7 +37,7 @@ function digitsAt(record: Packed, place: number): Digits {
 }
 
 export function compareIntegers(one: Buffer, other: Buffer): number {
-  noteProgress();
+  noteWork();
   return compareDigits(digitsOf(one), digitsOf(other));
 }
 

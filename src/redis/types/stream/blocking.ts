@@ -4,7 +4,7 @@
  * XREAD does not consume entries, so a new entry wakes every blocked XREAD. The consumers of a group compete for
  * entries, so they wait in a queue.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { Failure, isList, type Reply } from '../../../common/reply.ts';
 import { mayAddElements } from '../../blocking/pops.ts';
 import type { BlockingRule } from '../../blocking/rule.ts';
@@ -39,7 +39,7 @@ const resolve: BlockingRule['resolve'] = (args, query, then) => {
   let failure: Failure | undefined;
   if (open === 0) return then(args);
   for (const place of places) {
-    noteProgress();
+    noteWork();
     query('xrevrange', [argument(args, place - count), ...LAST_ENTRY], (reply) => {
       if (reply instanceof Failure) failure ??= reply;
       resolved[place] = topIdIn(reply);

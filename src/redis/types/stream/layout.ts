@@ -19,8 +19,8 @@
  * partition's clock. Entries sort last, and adding an entry does not update row 00, so XADD writes only the pages on
  * the path to the last leaf.
  */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { INTEGER_MAX } from '../../commands/parse/integer.ts';
 import { bytesOfElement } from '../../keyspace/packed.ts';
@@ -222,7 +222,7 @@ export function encodeFields(texts: readonly Buffer[]): Buffer {
 export function decodeFields(value: Buffer): readonly Buffer[] {
   const texts: Buffer[] = [];
   for (const place = { at: 0 }; place.at < value.length;) {
-    noteProgress();
+    noteWork();
     const text = textAt(value, place);
     if (text === undefined) return [];
     texts.push(text);

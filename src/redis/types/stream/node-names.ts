@@ -2,7 +2,7 @@
  * Compares the field names of stream entries. Redis stores entries in listpack nodes. Each node holds the field names
  * of its first entry, and entries with the same names store only their values.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { lengthAt } from '../../keyspace/record.ts';
 import { decodeFields } from './layout.ts';
 
@@ -16,7 +16,7 @@ export const namesOf = (fields: Buffer): readonly Buffer[] =>
 export function hasNames(names: readonly Buffer[], bytes: Buffer, from = 0, to = bytes.length): boolean {
   const place = { at: from };
   for (const name of names) {
-    noteProgress();
+    noteWork();
     if (place.at >= to || lengthAt(bytes, place) !== name.length || !isAt(name, bytes, place.at))
       return false;
     place.at += name.length;

@@ -6,7 +6,7 @@
  * The result matches Redis as long as only whole nodes were removed. Otherwise it is an estimate, because only the
  * number of removed entries is known.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { EncodingLimits } from '../../keyspace/encoding-limits.ts';
 import type { Packed } from '../../keyspace/packed.ts';
@@ -119,7 +119,7 @@ export function inWholeNodes(stream: Stream, most: number, given: NodeLimits): n
   let node: StreamNode | undefined;
   for (const { page, from, to } of runs)
     for (let place = from; place < to; place += 1, passed += 1) {
-      noteProgress();
+      noteWork();
       if (node?.add(page, place) === true) continue;
       node = new StreamNode(page, place, {
         entries: limits.entries - (passed === 0 ? gone : 0),

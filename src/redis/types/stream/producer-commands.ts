@@ -1,6 +1,6 @@
 /** Idempotent producers: the options `IDMP producer message` and `IDMPAUTO producer` of XADD, XCFGSET and XIDMPRECORD. */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { fault } from '../../../common/fault.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { Failure, OK } from '../../../common/reply.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { type Row, write } from '../../commands/row.ts';
@@ -64,7 +64,7 @@ function fingerprintOf(fields: readonly Buffer[]): Buffer {
   let xor = 0n;
   const length = Buffer.alloc(8);
   for (let at = 0; at < fields.length; at += 2) {
-    noteProgress();
+    noteWork();
     length.writeUInt32LE(argument(fields, at).length);
     const hash = xxh128(Buffer.concat([argument(fields, at), length, argument(fields, at + 1)]));
     lowSum += low(hash);

@@ -7,7 +7,7 @@
  * Invariant (see `producer-layout.ts`): each `message` row has exactly one `order` row, and a stream with any of these
  * rows also has a `settings` row.
  */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { below, type Prng } from '../../../common/util/prng.ts';
 import type { Time } from '../../keyspace/time.ts';
@@ -102,7 +102,7 @@ export class Producers {
     let producers = 0;
     let messages = 0;
     for (let { from } = all; from < all.to;) {
-      noteProgress();
+      noteWork();
       const prefix = producerKey(PRODUCER_ROW.order, rememberedAt(this.#rows.keyAt(from)).producer);
       const { to } = this.#rows.rangeOf(prefix);
       const live = to - this.#rows.placeOf(withId(prefix, first));

@@ -1,6 +1,6 @@
 /** Evaluates XREAD and XREADGROUP. They return nil if there are no entries; BLOCK is handled in `blocking.ts`. */
 import { key } from '../../../common/ids.ts';
-import { scaledToMemory } from '../../../common/memory-limit.ts';
+import { scaledToMemory } from '../../../common/memory/limits.ts';
 import { Failure, NO_LIST, Pairs, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { read, type Row, write } from '../../commands/row.ts';

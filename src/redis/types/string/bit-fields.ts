@@ -5,8 +5,8 @@
  *
  * A type is written like `u8` or `i64`. An offset such as `#3` means three times the type's width.
  */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { key } from '../../../common/ids.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { notAnInteger } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -47,7 +47,7 @@ function operationsOf(args: readonly Buffer[], data: Data): readonly Operation[]
   const operations: Operation[] = [];
   let overflow: Operation['overflow'] = 'wrap';
   while (parser.hasMore) {
-    noteProgress();
+    noteWork();
     if (parser.take('overflow', 1))
       overflow = parser.check(parser.takeOneOf(OVERFLOWS) ?? badOverflow) ?? 'wrap';
     else operations.push(nextOperation(parser, overflow, data));
@@ -84,7 +84,7 @@ const endOf = ({ offset, width }: Field): number => Math.ceil((offset + width) /
 const paddingOf = (field: Field): bigint => BigInt(endOf(field) * BITS - field.offset - field.width);
 
 function valueAt(string: StringBytes, field: Field): bigint {
-  noteProgress();
+  noteWork();
   const bytes = string.slice(startOf(field), endOf(field));
   let bits = 0n;
   for (let at = 0; at < endOf(field) - startOf(field); at += 1) bits = (bits << 8n) | BigInt(bytes[at] ?? 0);

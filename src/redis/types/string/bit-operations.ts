@@ -2,8 +2,8 @@
  * BITOP. Sources that are absent, or shorter than the longest, are padded with zeros. A long result is computed in
  * fixed-size chunks ("stretches").
  */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { type Key, key } from '../../../common/ids.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { PART_BYTES_MAX, wholeBytesMax } from '../../commands/limits.ts';
@@ -36,7 +36,7 @@ const onlyFirst: Combine = (a, b) => a & ~b;
 
 /** Combines `source` into `result` in place, and returns `result`. */
 function merge(result: Words, source: Words, combine: Combine): Words {
-  noteProgress();
+  noteWork();
   for (let place = 0; place < result.length; place += 1)
     result[place] = combine(result[place] ?? 0, source[place] ?? 0);
   return result;

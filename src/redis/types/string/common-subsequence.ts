@@ -8,9 +8,9 @@
  * The dynamic programming table has a bit for each pair of bytes, and one addition fills eight bits (Crochemore and
  * others, 2001).
  */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key } from '../../../common/ids.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { Failure, Pairs, type Reply } from '../../../common/reply.ts';
 import { read, type Row } from '../../commands/row.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
@@ -90,7 +90,7 @@ class Table {
     const bits = (this.#bits = new Uint8Array((a.length + 1) * rowBytes).fill(0xff, 0, rowBytes));
     const matches: Uint8Array[] = [];
     for (let row = 0; row < a.length; row += 1) {
-      noteProgress();
+      noteWork();
       const byte = a[row] ?? 0;
       const matching = (matches[byte] ??= matchesOf(byte, b));
       for (let at = 0, carry = 0; at < rowBytes; at += 1) {
@@ -113,7 +113,7 @@ class Table {
 function matchesOf(byte: number, text: Buffer): Uint8Array {
   const bits = new Uint8Array(Math.ceil(text.length / 8));
   for (let at = text.indexOf(byte); at !== -1; at = text.indexOf(byte, at + 1)) {
-    noteProgress();
+    noteWork();
     bits[at >> 3] = (bits[at >> 3] ?? 0) | (1 << (at & 7));
   }
   return bits;
@@ -134,7 +134,7 @@ function piecesOf(a: Buffer, b: Buffer): readonly Piece[] {
   let j = b.length;
   let current: Piece | undefined;
   while (i > 0 && j > 0) {
-    noteProgress();
+    noteWork();
     if (a[i - 1] === b[j - 1]) {
       i -= 1;
       j -= 1;

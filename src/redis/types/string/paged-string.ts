@@ -2,8 +2,8 @@
  * A long string that is stored as pieces in B+ tree pages (`paged-type.ts`). Reading or changing a byte range touches
  * only the pieces in that range.
  */
+import { noteWork, draw } from '../../../common/memory/drawing.ts';
 import { allocate } from '../../../common/util/large-buffers.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { wholeBytesMax } from '../../commands/limits.ts';
 import type { Entry } from '../../keyspace/entry.ts';
@@ -30,6 +30,7 @@ export class PagedString implements WritableString {
     const end = Math.min(to, this.length);
     if (end <= from) return EMPTY;
     if (end - from > bytesMax) throw TOO_LITTLE_MEMORY;
+    draw(end - from);
     const bytes = allocate(end - from);
     this.visit(from, end, (piece, offset) => {
       piece.subarray(Math.max(0, from - offset)).copy(bytes, Math.max(0, offset - from));
@@ -51,7 +52,7 @@ export class PagedString implements WritableString {
   /** Writes bytes at an offset, and extends the string if necessary. */
   write(offset: number, bytes: Buffer): void {
     for (let done = 0; done < bytes.length;) {
-      noteProgress();
+      noteWork();
       const part = bytes.subarray(done, done + PIECE_BYTES - ((offset + done) % PIECE_BYTES));
       done += part.length;
       this.#patch(offset + done - part.length, part, done === bytes.length);

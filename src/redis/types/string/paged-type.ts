@@ -8,8 +8,8 @@
  *   1. Bytes that are not in any piece are zero.
  *   2. The last piece ends where the string ends.
  */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { invariant } from '../../../common/invariant.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
 import { type Contents, decodeContents, encodeContents, PAIRS } from '../../keyspace/record.ts';
@@ -151,7 +151,7 @@ export const partsOfString = (value: Buffer): readonly Buffer[] =>
     const to = Math.min(value.length, (index + 1) * PART_BYTES);
     const texts: Buffer[] = [];
     for (let offset = from; offset < to; offset += PIECE_BYTES) {
-      noteProgress();
+      noteWork();
       const piece = value.subarray(offset, offset + PIECE_BYTES);
       if (offset === from || offset + PIECE_BYTES >= to || !isZeros(piece))
         texts.push(pieceKeyOf(offset), piece);

@@ -1,5 +1,5 @@
 /** ZADD and ZINCRBY. */
-import { noteProgress } from '../../../common/progress.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { doubleOf } from '../../commands/parse/double.ts';
 import { notAFloat, syntaxError } from '../../commands/errors.ts';
@@ -67,7 +67,7 @@ function pairsIn(parser: ArgumentParser, options: ReadonlySet<Option>): readonly
   if (options.has('incr') && remaining > 2) return onlyOne;
   const pairs: Scored[] = [];
   while (parser.hasMore) {
-    noteProgress();
+    noteWork();
     const score = doubleOf(parser.bytes());
     if (score === undefined) return notAFloat;
     pairs.push({ score, member: parser.bytes() });

@@ -1,6 +1,6 @@
 /** Helpers for the sorted set commands: opening the key, formatting members for replies, and storing results. */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { key, type Key } from '../../../common/ids.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { Double, type Reply, Rows } from '../../../common/reply.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
@@ -13,7 +13,7 @@ export const setOf = (args: readonly Buffer[], data: Data): SortedSet =>
   data.open(key(argument(args, 1)), SortedSet);
 
 export function rowOf({ member, score }: Scored): readonly [Buffer, Double] {
-  noteProgress();
+  noteWork();
   return [member, new Double(score)];
 }
 

@@ -1,6 +1,6 @@
 /** Sorts members into sorted set order: by score, then lexicographically. */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import type { Scored } from './sorted-set.ts';
 
 /** The number of bytes that fit exactly into a double. */
@@ -14,20 +14,20 @@ export function inOrder(members: readonly Buffer[], scores: readonly number[]): 
   const memberAt = (place: number): Buffer => members[place] ?? EMPTY;
   const shared = sharedBytesOf(members);
   const starts = members.map((member) => {
-    noteProgress();
+    noteWork();
     let start = 0;
     for (let at = shared; at < shared + START_BYTES; at += 1) start = start * 256 + (member[at] ?? 0);
     return start;
   });
   const places = Array.from(members.keys()).sort((one, other) => {
-    noteProgress();
+    noteWork();
     const a = scores[one] ?? 0;
     const b = scores[other] ?? 0;
     if (a !== b) return a < b ? -1 : 1;
     return (starts[one] ?? 0) - (starts[other] ?? 0) || Buffer.compare(memberAt(one), memberAt(other));
   });
   return places.map((place) => {
-    noteProgress();
+    noteWork();
     return { member: memberAt(place), score: scores[place] ?? 0 };
   });
 }
@@ -37,7 +37,7 @@ function sharedBytesOf(members: readonly Buffer[]): number {
   const [first = EMPTY] = members;
   let shared = first.length;
   for (const member of members) {
-    noteProgress();
+    noteWork();
     let same = 0;
     while (same < shared && member[same] === first[same]) same += 1;
     shared = same;

@@ -1,7 +1,7 @@
 /** Sorts the record of a sorted set: by score, and members with equal scores by their bytes. */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { HEAD_BYTES, lengthAt, SCORE_BYTES, textAt } from '../../keyspace/record.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
 
 /** Returns a sorted copy. Dumps list members in ascending or descending order, so sorting takes only one pass. */
@@ -9,7 +9,7 @@ export function inOrder(record: Buffer): Buffer {
   const places: number[] = [];
   for (let at = HEAD_BYTES; at < record.length; at = endOf(record, at)) places.push(at);
   places.sort((a, b) => {
-    noteProgress();
+    noteWork();
     const one = record.readDoubleBE(a);
     const other = record.readDoubleBE(b);
     // The scores are not subtracted, because two equal infinities would give NaN.
@@ -22,7 +22,7 @@ export function inOrder(record: Buffer): Buffer {
 }
 
 function endOf(record: Buffer, from: number): number {
-  noteProgress();
+  noteWork();
   const place = { at: from + SCORE_BYTES };
   const length = lengthAt(record, place) ?? 0;
   return place.at + length;

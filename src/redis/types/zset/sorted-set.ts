@@ -1,6 +1,6 @@
 /** A sorted set as commands see it. Members are ordered by score, then lexicographically. */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import type { Collection } from '../collection.ts';
-import { noteProgress } from '../../../common/progress.ts';
 import type { Elements } from '../../keyspace/elements.ts';
 import { exceeds, type ListpackLimits } from '../../keyspace/encoding-limits.ts';
 import type { Held } from '../../keyspace/held.ts';
@@ -32,7 +32,7 @@ export function collectionOfScored(members: readonly Scored[], limits: ListpackL
   const texts: Buffer[] = [];
   const scores: number[] = [];
   for (const { member, score } of members) {
-    noteProgress();
+    noteWork();
     texts.push(member);
     // Adding 0 turns -0 into 0.
     scores.push(score + 0);

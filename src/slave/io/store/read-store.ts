@@ -1,4 +1,6 @@
 /** Reads a starting slave's identity from its store, and recovers its replicas. */
+import { bytesText } from '../../../common/text/amounts.ts';
+import { processMemory } from '../../../common/memory/io/process-memory.ts';
 import { now, wallNow } from '../../../common/io/clock.ts';
 import type { SlaveConfig } from '../../../common/config/schema.ts';
 import type { Log } from '../../../common/io/log.ts';
@@ -14,8 +16,6 @@ import { type Config, init, replicasOf, type State } from '../../state.ts';
 import { interpreterFor } from '../interpreter.ts';
 import { type Taken, takeIdentity } from '../store-identity.ts';
 import { BacklogOnDisk } from './backlog-files.ts';
-import { memoryLimitBytes } from '../../../common/io/resources.ts';
-import { fullHeapTest } from '../../../common/io/garbage.ts';
 import { quoted } from '../../../common/text/quoted.ts';
 
 /** An upper bound on the log records that a slave can write per millisecond. */
@@ -46,9 +46,8 @@ export async function readStore(
         logKeepBytes,
         backlogFiles,
         backlogSizeBytes,
-        indexMemoryBytes: config.indexMemoryBytes || memoryLimitBytes / 4,
+        indexMemoryBytes: indexMemoryOf(config.indexMemoryBytes, log),
         onIndexLoadChange: indexChangesTo(log),
-        isHeapFull: fullHeapTest(memoryLimitBytes),
         copyRate,
         scrubIntervalMs,
         scripts: interpreterFor(log),
@@ -70,6 +69,14 @@ export async function readStore(
   // Skip ahead, so that the indexes of lost WAL records are never reused.
   state.records.nextIndex = Math.max(state.records.nextIndex, Math.floor(wallNow()) * RECORDS_A_MS);
   return { taken, state };
+}
+
+/** Indexes grow outside refusable work, so their share must fit into what the root of the account allows. */
+function indexMemoryOf(wanted: number, log: Log): number {
+  const { limit, usableBytes } = processMemory();
+  if (wanted <= usableBytes) return wanted || limit.bytes / 4;
+  log.warn(`--index-memory is more than this server can spare: indexes get ${bytesText(usableBytes)}`);
+  return usableBytes;
 }
 
 function salvaged(store: OrderedStore, recovered: (from: OrderedStore) => State, log: Log): State {

@@ -1,9 +1,10 @@
 /** Connects a slave's quarantine to its files and to the heartbeat thread, and logs what the last process died of. */
-import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import { getHeapSpaceStatistics } from 'node:v8';
 
+import { processMemory } from '../../../common/memory/io/process-memory.ts';
 import type { SlaveConfig } from '../../../common/config/schema.ts';
 import type { Log } from '../../../common/io/log.ts';
-import { anonymousBytes, memoryLimitBytes } from '../../../common/io/resources.ts';
+import { anonymousBytes } from '../../../common/io/resources.ts';
 import { quoted } from '../../../common/text/quoted.ts';
 import { isDocument, NO_CRASHES, NO_WORK } from '../crash-record.ts';
 import type { MemoryFigures } from '../memory-watch.ts';
@@ -21,7 +22,7 @@ export class BlackBox {
 
   /** The store must be open, since its lock keeps other processes out of the directory. */
   constructor(quarantine: Quarantine, { dir, storage }: SlaveConfig, log: Log) {
-    const limits = { bytes: memoryLimitBytes, heapBytes: getHeapStatistics().heap_size_limit - (48 << 20) };
+    const limits = processMemory().limit;
     // The sum grows if either limit is raised.
     const files =
       storage === 'memory' ? undefined : new CrashFiles(dir, limits.bytes + limits.heapBytes, log);

@@ -14,7 +14,7 @@ import { promisify } from 'node:util';
 
 import { open, type RootDatabase } from 'lmdb';
 
-import { scaledToMemory } from '../../../common/memory-limit.ts';
+import { scaledToMemory } from '../../../common/memory/limits.ts';
 import type { RangeLimit, StoredRecord } from '../../../common/store/ordered-store.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { takeStored } from '../../checks.ts';

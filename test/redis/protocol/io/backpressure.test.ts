@@ -8,7 +8,7 @@ import { Backpressure } from '../../../../src/redis/protocol/io/backpressure.ts'
 import { ClientGuard } from '../../../../src/redis/protocol/io/client-guard.ts';
 import { LargeCommands } from '../../../../src/redis/protocol/io/large-commands.ts';
 import { respLimits as limits } from '../../../../src/redis/protocol/io/server.ts';
-import { Budget, Open, TickEnd } from '../../../../src/redis/protocol/io/shared.ts';
+import { InFlight, Open, TickEnd } from '../../../../src/redis/protocol/io/shared.ts';
 import { WireRequest } from '../../../../src/redis/protocol/request.ts';
 import { RespWriter, SegmentPool } from '../../../../src/redis/protocol/writer.ts';
 
@@ -22,7 +22,7 @@ function connection() {
   const large = new LargeCommands(BYTES, turn);
   const answers = new AnswerQueue<WireRequest>(new RespWriter(new SegmentPool()), ignore);
   const inbox = new Inbox(limits.request);
-  const backpressure = new Backpressure(answers, inbox, new Open(new Budget(limits, turn)), {
+  const backpressure = new Backpressure(answers, inbox, new Open(new InFlight(limits, turn)), {
     limits,
     large,
     holdings: { isRoomy: true },

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { prng } from '../../../../src/common/util/prng.ts';
 import { runJob } from '../../../../src/redis/search/commands/running.ts';
 import { SearchState } from '../../../../src/redis/search/commands/search-state.ts';
-import { MemoryAccount } from '../../../../src/redis/search/memory.ts';
+import { MemoryAccount } from '../../../../src/common/memory/account.ts';
 
 describe('the pacing of searches', () => {
   const random = prng(1);
@@ -12,7 +12,7 @@ describe('the pacing of searches', () => {
 
   beforeEach(() => {
     nowMs = 0;
-    state = new SearchState({ clock: () => nowMs, sliceSteps: Infinity, isHeapFull: () => false });
+    state = new SearchState({ clock: () => nowMs, sliceSteps: Infinity });
   });
 
   function* workOf(ms: number) {

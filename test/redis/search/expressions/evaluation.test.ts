@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { Budget } from '../../../../src/redis/search/expressions/budget.ts';
+import { Pacer } from '../../../../src/redis/search/expressions/pacer.ts';
 import { evaluatorOf } from '../../../../src/redis/search/expressions/evaluation.ts';
 import { parseExpression } from '../../../../src/redis/search/expressions/parser.ts';
 import { replyOf, type Value } from '../../../../src/redis/search/expressions/value.ts';
@@ -9,7 +9,7 @@ import { textOf } from '../../types/model.ts';
 
 const evaluated = (source: string, values: Record<string, Value> = {}): Value =>
   evaluatorOf(parseExpression(source), {
-    budget: new Budget(undefined),
+    pacer: new Pacer(undefined),
     readerOf: (name) => () => values[name],
     termsReader: () => () => [],
   })(undefined);

@@ -1,11 +1,11 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
+import { jsonMeterOf } from '../../../../src/redis/types/json/costs.ts';
 import type { TagField } from '../../../../src/redis/search/definition/definition.ts';
 import { parseDefinition } from '../../../../src/redis/search/definition/parser.ts';
 import type { SearchDocument } from '../../../../src/redis/search/document.ts';
 import { FieldIndexes } from '../../../../src/redis/search/fields/field-indexes.ts';
-import { Budget } from '../../../../src/redis/types/json/budget.ts';
 import { nodeOf } from '../../../../src/redis/types/json/document/node.ts';
 import { select } from '../../../../src/redis/types/json/path/selection.ts';
 import { accountOf, finished, scopeOf } from '../structures/scopes.ts';
@@ -15,11 +15,12 @@ function documentOf(kind: 'HASH' | 'JSON', members: object): SearchDocument {
   if (kind === 'HASH')
     return { kind, all: () => [], get: (name) => (name in members ? Buffer.from(members[name]) : undefined) };
   const text = Buffer.from(JSON.stringify(members));
-  const budget = new Budget({ timer: () => () => false });
+  const meter = jsonMeterOf({ timer: () => () => false });
   return {
     kind,
+    meter,
     text: () => text,
-    select: (path) => (pathOf(path) ? select(nodeOf(text), pathOf(path).steps, budget) : []),
+    select: (path) => (pathOf(path) ? select(nodeOf(text), pathOf(path).steps, meter) : []),
   };
 }
 

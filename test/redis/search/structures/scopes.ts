@@ -3,7 +3,7 @@ import fc from 'fast-check';
 
 import { finalise } from '../../../../src/common/util/hash.ts';
 import { searchError } from '../../../../src/redis/search/errors.ts';
-import { MemoryAccount } from '../../../../src/redis/search/memory.ts';
+import { MemoryAccount } from '../../../../src/common/memory/account.ts';
 import { SEARCH_SETTINGS_PRESET } from '../../../../src/redis/search/settings.ts';
 import type { Work } from '../../../../src/redis/search/work.ts';
 

@@ -1,15 +1,15 @@
 /** A vector index over JSON documents or hashes, without a keyspace. */
+import { jsonMeterOf } from '../../../../src/redis/types/json/costs.ts';
 import type { VectorField } from '../../../../src/redis/search/definition/definition.ts';
 import type { SearchDocument } from '../../../../src/redis/search/document.ts';
 import { searchError } from '../../../../src/redis/search/errors.ts';
-import { MemoryAccount } from '../../../../src/redis/search/memory.ts';
+import { MemoryAccount } from '../../../../src/common/memory/account.ts';
 import {
   type Distances,
   VectorIndex,
   type VectorScope,
 } from '../../../../src/redis/search/vectors/vector-index.ts';
 import { advance, type Work } from '../../../../src/redis/search/work.ts';
-import { Budget } from '../../../../src/redis/types/json/budget.ts';
 import { nodeOf } from '../../../../src/redis/types/json/document/node.ts';
 import { select } from '../../../../src/redis/types/json/path/selection.ts';
 import { pathOf } from '../../../../src/redis/search/paths.ts';
@@ -46,9 +46,10 @@ export function jsonOf(value: unknown): SearchDocument {
   const text = Buffer.from(JSON.stringify(value));
   return {
     kind: 'JSON',
+    meter: jsonMeterOf({ timer: () => () => false }),
     text: () => text,
     select: (path) =>
-      pathOf(path) ? select(nodeOf(text), pathOf(path).steps, new Budget({ timer: () => () => false })) : [],
+      pathOf(path) ? select(nodeOf(text), pathOf(path).steps, jsonMeterOf({ timer: () => () => false })) : [],
   };
 }
 

@@ -1,7 +1,7 @@
 /** What the JSON commands answer. `document.test.ts` compares their changes with a tree. */
 import { expect } from 'chai';
 
-import { limitMemoryTo } from '../../../../src/common/memory-limit.ts';
+import { limitMemoryTo } from '../../../../src/common/memory/limits.ts';
 import { Failure, type Reply } from '../../../../src/common/reply.ts';
 import { stamp } from '../../../../src/common/time.ts';
 import { encodeReply } from '../../../../src/redis/protocol/writer.ts';

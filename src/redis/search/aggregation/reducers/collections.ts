@@ -26,10 +26,10 @@ class GroupLists<Element extends Value> {
 
   /** Appends `value` to the group's list, or replaces the element at index `at`. */
   put(group: number, value: Element, at = this.of(group).length): void {
-    const { memory, budget } = this.#resources;
+    const { memory, pacer } = this.#resources;
     const weight = weightOf(value);
     checkListLength(at);
-    budget.spend(weight);
+    pacer.spend(weight);
     memory.take(weight + Math.max(0, group + 1 - this.all.length) * LIST_BYTES);
     const list = (this.all[group] ??= []);
     if (at < list.length) memory.release(weightOf(list[at]));
@@ -139,7 +139,7 @@ export function firstValueBy(slot: number, keySlot: number, sign: 1 | -1, resour
     add: (group, value, values) => {
       const key = values[keySlot] ?? NULL;
       const best = firsts.of(group)[1];
-      resources.budget.spend(weightOf(key));
+      resources.pacer.spend(weightOf(key));
       if (value === undefined || (best !== undefined && !isBefore(key, best))) return;
       firsts.put(group, value, 0);
       firsts.put(group, key, 1);

@@ -2,15 +2,15 @@
  * Validates the arguments of expression functions. As in RediSearch, the checks run per result row, so a query with no
  * results never fails them.
  */
-import type { Budget } from '../budget.ts';
+import type { Pacer } from '../pacer.ts';
 import { EvaluationError } from '../evaluation-error.ts';
 import { NULL, type Value } from '../value.ts';
 
 /**
- * A built-in function. Its arguments are never `MultiValue`s, and are already charged to the budget. That charge also
+ * A built-in function. Its arguments are never `MultiValue`s, and are already charged to the pacer. That charge also
  * covers a return value of the same size.
  */
-export type Builtin = (args: readonly Value[], budget: Budget) => Value;
+export type Builtin = (args: readonly Value[], pacer: Pacer) => Value;
 
 export function checkCount(name: string, args: readonly Value[], min: number, max = min): void {
   if (args.length < min || args.length > max)

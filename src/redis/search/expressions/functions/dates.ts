@@ -1,5 +1,5 @@
 /** The date functions of expressions. Times are Unix timestamps in seconds, in UTC. An invalid time gives NULL. */
-import { type Budget, OPERATION_BYTES } from '../budget.ts';
+import { type Pacer, OPERATION_BYTES } from '../pacer.ts';
 import { DAY_SECONDS, daysOf, type Time, timeOf } from '../time/calendar.ts';
 import { formatTime } from '../time/formatting.ts';
 import { parseTime } from '../time/parsing.ts';
@@ -33,21 +33,21 @@ export const DATE_FUNCTIONS: Readonly<Record<string, Builtin>> = {
   parsetime,
 };
 
-/** The amount charged to the query's budget for each byte of a format string. */
+/** The amount charged to the query's pacer for each byte of a format string. */
 const FORMAT_BYTES = 8 * OPERATION_BYTES;
 
-function timefmt(args: readonly Value[], budget: Budget): Value {
+function timefmt(args: readonly Value[], pacer: Pacer): Value {
   checkCount('time', args, 1, 2);
   const format = args.length === 2 ? stringAt('time', args, 1, 'TYPE(v, RSValue_String)') : '%FT%TZ';
-  budget.spend(format.length * FORMAT_BYTES);
+  pacer.spend(format.length * FORMAT_BYTES);
   const time = timeOf(numberOf(args[0]) ?? NaN);
   return (time && formatTime(time, format)) ?? NULL;
 }
 
-function parsetime(args: readonly Value[], budget: Budget): Value {
+function parsetime(args: readonly Value[], pacer: Pacer): Value {
   checkCount('parsetime', args, 2);
   const text = stringAt('parsetime', args, 0);
   const format = stringAt('parsetime', args, 1);
-  budget.spend(format.length * FORMAT_BYTES);
+  pacer.spend(format.length * FORMAT_BYTES);
   return parseTime(text, format) ?? NULL;
 }

@@ -2,8 +2,8 @@
  * The string functions of expressions. As in RediSearch, lengths and offsets are in bytes, and case conversion affects
  * only ASCII letters.
  */
-import { noteProgress } from '../../../../common/progress.ts';
-import { type Budget, OPERATION_BYTES } from '../budget.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
+import { type Pacer, OPERATION_BYTES } from '../pacer.ts';
 import { EvaluationError } from '../evaluation-error.ts';
 import { NULL, textOf, type Value } from '../value.ts';
 import { type Builtin, checkCount, integerAt, onlyArgument, stringAt } from './arguments.ts';
@@ -26,9 +26,9 @@ export const STRING_FUNCTIONS: Readonly<Record<string, Builtin>> = {
     checkCount('startswith', args, 2);
     return Number(stringAt('startswith', args, 0).startsWith(stringAt('startswith', args, 1)));
   },
-  contains: (args, budget) => {
+  contains: (args, pacer) => {
     checkCount('contains', args, 2);
-    return occurrencesOf(stringAt('contains', args, 0), stringAt('contains', args, 1), budget);
+    return occurrencesOf(stringAt('contains', args, 0), stringAt('contains', args, 1), pacer);
   },
   substr,
   format,
@@ -50,7 +50,7 @@ function withOtherCase(text: string, firstLetter: 'a' | 'A'): string {
   const first = firstLetter.charCodeAt(0);
   const bytes = Buffer.from(text, 'latin1');
   for (let at = 0; at < text.length; at += 1) {
-    noteProgress();
+    noteWork();
     const code = text.charCodeAt(at);
     if (code >= first && code < first + 26) bytes[at] = code ^ 32;
   }
@@ -67,12 +67,12 @@ function partOf(text: string, from: number, to: number): string {
  * Counts occurrences, including overlapping ones. Uses Knuth-Morris-Pratt, since `indexOf` can take O(part.length ×
  * text.length) time.
  */
-function occurrencesOf(text: string, part: string, budget: Budget): number {
+function occurrencesOf(text: string, part: string, pacer: Pacer): number {
   if (part === '') return text.length + 1;
-  budget.spend(part.length * Uint32Array.BYTES_PER_ELEMENT);
+  pacer.spend(part.length * Uint32Array.BYTES_PER_ELEMENT);
   const fallbacks = new Uint32Array(part.length + 1);
   const advanced = (matched: number, code: number): number => {
-    noteProgress();
+    noteWork();
     let kept = matched;
     while (kept > 0 && part.charCodeAt(kept) !== code) kept = fallbacks[kept] ?? 0;
     return part.charCodeAt(kept) === code ? kept + 1 : 0;
@@ -98,14 +98,14 @@ function substr(args: readonly Value[]): string {
   return from < 0 ? '' : partOf(text, from, length < 0 ? length : from + length);
 }
 
-function format(args: readonly Value[], budget: Budget): string {
+function format(args: readonly Value[], pacer: Pacer): string {
   if (args.length === 0) throw new EvaluationError('Need at least one argument for format');
   const template = stringAt('format', args, 0);
   const parts: string[] = [];
   let from = 0;
   let used = 0;
   for (let at = template.indexOf('%'); at >= 0; at = template.indexOf('%', from)) {
-    budget.spend(OPERATION_BYTES);
+    pacer.spend(OPERATION_BYTES);
     const specifier = template[at + 1];
     if (specifier !== '%') used += 1;
     parts.push(template.slice(from, at), specifier === '%' ? '%' : formatted(specifier, args[used]));
@@ -122,12 +122,12 @@ function formatted(specifier: string | undefined, value: Value | undefined): str
   return value === NULL ? '(null)' : textOf(value);
 }
 
-function split(args: readonly Value[], budget: Budget): Value {
+function split(args: readonly Value[], pacer: Pacer): Value {
   if (args.length < 1 || args.length > 3) throw new EvaluationError('Invalid number of arguments for split');
   const [text = '', separators = ',', padding = ' '] = args.map((_, at) => stringAt('split', args, at));
-  budget.spend((separators.length + padding.length) * OPERATION_BYTES);
+  pacer.spend((separators.length + padding.length) * OPERATION_BYTES);
   const parts = partsOf(text, new Set(separators), new Set(padding));
-  budget.spend(parts.length * OPERATION_BYTES);
+  pacer.spend(parts.length * OPERATION_BYTES);
   return parts;
 }
 
@@ -137,7 +137,7 @@ function partsOf(text: string, separators: ReadonlySet<string>, padding: Readonl
   let from: number | undefined;
   let to = 0;
   for (let at = 0; at <= text.length && parts.length < PARTS_MAX; at += 1) {
-    noteProgress();
+    noteWork();
     if (at === text.length || separators.has(text.charAt(at))) {
       if (from !== undefined) parts.push(partOf(text, from, to));
       from = undefined;

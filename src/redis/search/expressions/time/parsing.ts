@@ -1,7 +1,7 @@
 /**
  * C's `strptime`, followed by `timegm`. As in C, a time zone is parsed but not applied, and trailing text is allowed.
  */
-import { noteProgress } from '../../../../common/progress.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { COMPOSITES, DAY_SECONDS, daysOf, modulo, MONTHS, timeOf, weekdayOf, WEEKDAYS } from './calendar.ts';
 
 /** The values parsed so far, keyed by specifier letter. Months count from 1, and `p` is 1 for PM. */
@@ -115,7 +115,7 @@ export function parseTime(text: string, format: string): number | undefined {
 
 function read(reading: Reading, format: string): boolean {
   for (const [whole, letter] of format.matchAll(/%[-_^#\d]*[EO]?(.?)|./gs)) {
-    noteProgress();
+    noteWork();
     if (!(letter === undefined ? readLiteral(reading, whole) : readConversion(reading, letter))) return false;
   }
   return true;

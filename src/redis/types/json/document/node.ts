@@ -3,7 +3,7 @@
  * decoded until a command needs it. A large array or object has an outline: an index that groups its children into
  * blocks (`outline.ts`).
  */
-import { noteProgress } from '../../../../common/progress.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { isIntegerText } from '../text/numbers.ts';
 import { hashOfName } from '../text/repeated-names.ts';
 import * as sign from '../text/signs.ts';
@@ -90,7 +90,7 @@ export function everyChild(parent: Node, visit: Visit, isWanted?: IsWanted): boo
   let from = at + 1;
   let index = 0;
   for (const block of outline.blocks) {
-    noteProgress();
+    noteWork();
     if (isWanted?.(block, index) !== false) {
       const span = { from, to: from + block.bytes, index };
       const { long } = block;
@@ -174,7 +174,7 @@ function everyIn(parent: Node, span: Span, visit: Visit): boolean {
   const { bytes, start } = source;
   const hasNames = isObject(parent);
   for (let { from, index } = span; from < span.to; index += 1) {
-    noteProgress();
+    noteWork();
     const at = hasNames ? start + endOfString(bytes, from - start) + 1 : from;
     const end = start + endOfValue(bytes, at - start);
     const first = bytes[at - start] ?? sign.END;

@@ -9,7 +9,7 @@
  * outline of a changed text can reuse all blocks that the change has not touched. Outlines are immutable, and exist
  * only in memory.
  */
-import { noteProgress } from '../../../../common/progress.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { hashOfName } from '../text/repeated-names.ts';
 import { COMMA, END, isClosing, isOpening, OPEN_OBJECT } from '../text/signs.ts';
 import { endOfString, endOfValue } from '../text/skip.ts';
@@ -106,7 +106,7 @@ class Scanner {
     let count = 0;
     let end = from - 1;
     do {
-      noteProgress();
+      noteWork();
       const childAt = end + 1;
       const valueAt = isObject ? endOfString(text, childAt) + 1 : childAt;
       end = this.passValue(valueAt);

@@ -2,7 +2,7 @@
  * The text of a large JSON document, stored as a sequence of pieces in a B+ tree. Reading or changing a byte range
  * touches only the pieces in that range.
  */
-import { noteProgress } from '../../../../common/progress.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
 import { joined } from '../../../../common/util/slices.ts';
 import { countWhile } from '../../../keyspace/packed.ts';
@@ -87,7 +87,7 @@ export class PagedText implements Text {
       let end = first + 1;
       let growth = 0;
       for (;;) {
-        noteProgress();
+        noteWork();
         const splice = splices[next];
         const isAtEnd = end === this.#count;
         if (splice !== undefined && (splice.from < this.#startOf(end) || isAtEnd)) {
@@ -107,7 +107,7 @@ export class PagedText implements Text {
     const tree = this.#tree;
     tree.cut(FIRST + first + pieces.length, FIRST + end);
     pieces.forEach((piece, index) => {
-      noteProgress();
+      noteWork();
       if (first + index < end) tree.replace(FIRST + first + index, [piece]);
       else tree.insert(FIRST + first + index, [piece]);
     });

@@ -8,7 +8,7 @@
  * its pieces and values are cached (`layouts.ts`). The version is a SHA-1 followed by the piece size. The SHA-1 covers
  * either the text, or the previous version and the change. Documents with equal versions have equal pieces.
  */
-import { noteProgress } from '../../../../common/progress.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
 import { RECORD_BYTES_MAX, VALUE_BYTES_MAX } from '../../../commands/limits.ts';
@@ -57,7 +57,7 @@ export function versionAfter(version: Buffer, splices: readonly Splice[], pieceB
   // No JSON text begins with a zero byte, so the version of a change never equals the version of a whole text.
   let at = putBytes(history, history.writeUInt8(0), version);
   for (const { from, to, bytes } of splices) {
-    noteProgress();
+    noteWork();
     for (const number of [from, to, bytes.length]) at = history.writeUInt32BE(number, at);
     at = putBytes(history, at, bytes);
   }

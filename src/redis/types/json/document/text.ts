@@ -1,5 +1,5 @@
 /** The compact text of a document, whether it is in memory or on pages, and the changes that are made to it. */
-import { noteProgress } from '../../../../common/progress.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { copyOfPart, putBytes, roomFor } from '../../../../common/util/short-copy.ts';
 
 export interface Text {
@@ -59,7 +59,7 @@ export function spliced(text: Text, from: number, to: number, splices: readonly 
   let keptFrom = from;
   let end = 0;
   for (const splice of splices) {
-    noteProgress();
+    noteWork();
     end = putBytes(result, end, sliceOf(text, keptFrom, splice.from));
     end = putBytes(result, end, splice.bytes);
     keptFrom = splice.to;

@@ -1,5 +1,5 @@
 /** A size-limited output buffer for the JSON text of a document that is being read from an RDB dump. */
-import { noteProgress } from '../../../../common/progress.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { joined } from '../../../../common/util/slices.ts';
 
 /** Why a dumped document could not be turned into JSON text. */
@@ -54,7 +54,7 @@ export class Printout {
   }
 
   #endRun(): void {
-    noteProgress();
+    noteWork();
     const bytes = Buffer.from(this.#run, this.#encoding);
     this.#bytesLeft -= bytes.length;
     if (this.#bytesLeft < 0) throw new FlawError('too large');

@@ -5,9 +5,9 @@
  *
  * A legacy path lacks the `$`, and perhaps the first dot. Spaces may stand between any two parts.
  */
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { fault } from '../../../../common/fault.ts';
-import { OR_LESS, scaledToMemory } from '../../../../common/memory-limit.ts';
-import { noteProgress } from '../../../../common/progress.ts';
+import { OR_LESS, scaledToMemory } from '../../../../common/memory/limits.ts';
 import { Failure } from '../../../../common/reply.ts';
 import { nodeOf } from '../document/node.ts';
 import { compactNumber } from '../text/numbers.ts';
@@ -78,7 +78,7 @@ class Parser {
     const first = this.#peek() === '.' ? undefined : this.#shorthand();
     if (first !== undefined) steps.push(first);
     for (let next = this.#peek(); next === '.' || next === '['; next = this.#peek()) {
-      noteProgress();
+      noteWork();
       if (this.#take('..')) steps.push({ kind: 'descendants' });
       else this.#take('.');
       steps.push(this.#shorthand() ?? this.#bracket());
@@ -179,7 +179,7 @@ class Parser {
   #several<Item>(separator: string, item: () => Item): readonly Item[] {
     const items = [item()];
     while (this.#take(separator)) {
-      noteProgress();
+      noteWork();
       items.push(item());
     }
     return items;

@@ -2,7 +2,8 @@
  * The regular expression operator `=~` of JSONPath filters. Neither compiling nor matching can be interrupted, so the
  * cost of each is estimated and limited in advance.
  */
-import type { Budget } from '../budget.ts';
+import { stepsFor } from '../costs.ts';
+import type { Meter } from '../../../../common/memory/meter.ts';
 import { type Node, textOf } from '../document/node.ts';
 import { limit } from '../errors.ts';
 import { unquoted } from '../text/strings.ts';
@@ -23,7 +24,7 @@ const TOO_LONG = limit('the pattern of =~ has at most 4 KiB');
 const TOO_COMPLEX = limit('the pattern of =~ has too many repetitions or wide ranges');
 const TOO_COSTLY = limit('the string is too long for this pattern of =~');
 
-/** Compiling is charged like reading this many bytes, which is enough to make the budget check the clock. */
+/** Compiling is charged like reading this many bytes, which is enough to make the meter check the clock. */
 const COMPILING_BYTES = 1 << 20;
 
 /** The maximum number of cached patterns. Patterns may come from the document, and so differ for each child. */
@@ -55,11 +56,11 @@ function compilingCostOf(source: string): number {
 
 /** Compiles, caches and matches the regular expressions of one command. */
 export class Patterns {
-  readonly #budget: Budget;
+  readonly #meter: Meter;
   readonly #compiled = new Map<string, Pattern | undefined>();
 
-  constructor(budget: Budget) {
-    this.#budget = budget;
+  constructor(meter: Meter) {
+    this.#meter = meter;
   }
 
   /**
@@ -72,7 +73,7 @@ export class Patterns {
     if (pattern === undefined) return false;
     const steps = (string.end - string.at) * pattern.programSize();
     if (steps > STEPS_MAX) throw TOO_COSTLY;
-    this.#budget.spend(steps);
+    this.#meter.spend(stepsFor(steps));
     return pattern.test(unquoted(textOf(string)).toString());
   }
 
@@ -81,7 +82,7 @@ export class Patterns {
     const source = unquoted(textOf(node)).toString();
     if (!this.#compiled.has(source)) {
       if (compilingCostOf(source) > COMPILING_COST_MAX) throw TOO_COMPLEX;
-      this.#budget.spend(COMPILING_BYTES);
+      this.#meter.spend(stepsFor(COMPILING_BYTES));
       if (this.#compiled.size === KEPT_MAX) this.#compiled.clear();
       this.#compiled.set(source, compilePattern(source));
     }

@@ -1,6 +1,7 @@
 /** Finds the values that a path matches, in the order of RedisJSON. A value is found twice if the path names it twice. */
+import type { Meter } from '../../../../common/memory/meter.ts';
 import { unreachable } from '../../../../common/invariant.ts';
-import { type Budget, checkMatches } from '../budget.ts';
+import { checkMatches, stepsFor, takeNode } from '../costs.ts';
 import { areEqual, orderOf } from '../comparison.ts';
 import * as nodes from '../document/node.ts';
 import type { Node } from '../document/node.ts';
@@ -8,8 +9,8 @@ import type { Filter, Operator, Step, Term } from './path.ts';
 import { Patterns } from './patterns.ts';
 
 /** @throws Refusal if the search takes too long, or finds too many values. */
-export const select = (root: Node, steps: readonly Step[], budget: Budget): readonly Node[] =>
-  new Selection(root, budget).from(root, steps);
+export const select = (root: Node, steps: readonly Step[], meter: Meter): readonly Node[] =>
+  new Selection(root, meter).from(root, steps);
 
 type Add = (node: Node | undefined) => void;
 
@@ -19,22 +20,22 @@ const placeOf = (index: number, count: number): number =>
 
 class Selection {
   readonly #root: Node;
-  readonly #budget: Budget;
+  readonly #meter: Meter;
   #patterns: Patterns | undefined;
   /** The cached values of the `$…` terms of filters, which are the same for every child. */
   #fromRoot: Map<Term, readonly Node[]> | undefined;
 
-  constructor(root: Node, budget: Budget) {
+  constructor(root: Node, meter: Meter) {
     this.#root = root;
-    this.#budget = budget;
+    this.#meter = meter;
   }
 
   from(start: Node, steps: readonly Step[]): readonly Node[] {
     let found = [start];
     const add: Add = (node) => {
-      this.#budget.spend();
+      this.#meter.spend();
       if (node === undefined) return;
-      this.#budget.keepNode(node);
+      takeNode(this.#meter, node);
       checkMatches(found.push(node));
     };
     for (const step of steps) {
@@ -42,7 +43,7 @@ class Selection {
       if (parents.length === 0) break;
       found = [];
       for (const parent of parents) {
-        this.#budget.spend();
+        this.#meter.spend();
         if (nodes.isContainer(parent)) this.#step(parent, step, add);
       }
     }
@@ -61,7 +62,7 @@ class Selection {
         return nodes.forEachChild(parent, add);
       case 'filter':
         return nodes.forEachChild(parent, (child) =>
-          add(this.#budget.briefly(() => this.#holds(step.filter, child)) ? child : undefined),
+          add(this.#meter.briefly(() => this.#holds(step.filter, child)) ? child : undefined),
         );
       case 'descendants':
         return addContainers(parent, add);
@@ -72,17 +73,17 @@ class Selection {
 
   /**
    * Finds a child by name or index. In a large container this searches its outline (an index of its children), which is
-   * charged to the budget.
+   * charged to the meter.
    */
   #lookUp(parent: Node, key: Buffer | number): Node | undefined {
-    this.#budget.spend(parent.outline?.weight);
+    this.#meter.spend(stepsFor(parent.outline?.weight));
     if (typeof key !== 'number') return nodes.memberOf(parent, key);
     if (!nodes.isArray(parent)) return undefined;
     return nodes.childAt(parent, key < 0 ? placeOf(key, nodes.countOf(parent)) : key);
   }
 
   #holds(filter: Filter, child: Node): boolean {
-    this.#budget.spend();
+    this.#meter.spend();
     switch (filter.kind) {
       case 'any':
         return filter.filters.some((one) => this.#holds(one, child));
@@ -108,22 +109,22 @@ class Selection {
     if (term.kind === 'current') return this.from(child, term.steps);
     const known = (this.#fromRoot ??= new Map<Term, readonly Node[]>()).get(term);
     if (known !== undefined) return known;
-    const found = this.#budget.lastingly(() => this.from(this.#root, term.steps));
+    const found = this.#meter.lastingly(() => this.from(this.#root, term.steps));
     this.#fromRoot.set(term, found);
     return found;
   }
 
   #compares(left: Node, operator: Operator, right: Node): boolean {
-    const budget = this.#budget;
-    budget.spend();
-    if (operator === '==' || operator === '!=') return areEqual(left, right, 'by-value', budget);
+    const meter = this.#meter;
+    meter.spend();
+    if (operator === '==' || operator === '!=') return areEqual(left, right, 'by-value', meter);
     if (operator === '=~')
       return (
         nodes.isString(left) &&
         nodes.isString(right) &&
-        (this.#patterns ??= new Patterns(budget)).matches(left, right)
+        (this.#patterns ??= new Patterns(meter)).matches(left, right)
       );
-    const order = orderOf(left, right, budget);
+    const order = orderOf(left, right, meter);
     if (order === 0) return operator.endsWith('=');
     return operator.startsWith('<') ? order < 0 : order > 0;
   }

@@ -4,7 +4,7 @@
  *
  * The parser builds no tree, and takes time linear in the length of the text.
  */
-import { noteProgress } from '../../../../common/progress.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { Failure } from '../../../../common/reply.ts';
 import { putBytes } from '../../../../common/util/short-copy.ts';
 import { hashOfName, repeatedIn, withoutRepeated } from './repeated-names.ts';
@@ -120,7 +120,7 @@ class Parser {
 
   /** Copies a comma, or returns false at the closing bracket. */
   #goesOn(closing: number): boolean {
-    noteProgress();
+    noteWork();
     const tokens = this.#tokens;
     const next = tokens.peek();
     if (next === closing) return false;

@@ -1,5 +1,5 @@
 /** Pretty-prints compact text, as `JSON.GET` does with INDENT, NEWLINE and SPACE. */
-import { noteProgress } from '../../../../common/progress.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { putBytes, putPart, roomFor } from '../../../../common/util/short-copy.ts';
 import { Gathering } from '../../gathering.ts';
 import { COLON, COMMA, END, isClosing, isOpening, QUOTE } from './signs.ts';
@@ -41,7 +41,7 @@ export function indented(text: Buffer, { indent, newline, space }: Indentation):
 function forEachGap(text: Buffer, visit: (at: number, depth: number) => void): void {
   let depth = 0;
   for (let at = 0; at < text.length; at += 1) {
-    noteProgress();
+    noteWork();
     const byte = text[at] ?? END;
     if (byte === QUOTE) at = endOfString(text, at) - 1;
     else if (byte === COLON) visit(at + 1, AFTER_COLON);

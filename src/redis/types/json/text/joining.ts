@@ -1,5 +1,5 @@
 /** Builds compact (minified) JSON arrays, objects and members from the texts of their parts. */
-import { noteProgress } from '../../../../common/progress.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { putBytes, putText, roomFor } from '../../../../common/util/short-copy.ts';
 import { COLON, COMMA } from './signs.ts';
 
@@ -9,7 +9,7 @@ export function listed(texts: readonly Buffer[], brackets: '' | '[]' | '{}' = ''
   const bytes = roomFor(texts.reduce((sum, { length }) => sum + length, commas + brackets.length));
   let at = putText(bytes, 0, brackets.slice(0, 1));
   texts.forEach((text, index) => {
-    noteProgress();
+    noteWork();
     at = putBytes(bytes, index === 0 ? at : bytes.writeUInt8(COMMA, at), text);
   });
   putText(bytes, at, brackets.slice(1));

@@ -2,7 +2,7 @@
  * Removes duplicate member names from a JSON object. As in RedisJSON and JavaScript, the member keeps the position of
  * its first occurrence and the value of its last.
  */
-import { noteProgress } from '../../../../common/progress.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { fnv1aOfBytes } from '../../../../common/util/hash.ts';
 import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
 import { COMMA } from './signs.ts';
@@ -56,7 +56,7 @@ function forEachMember(
   visit: (from: number, to: number, suspectedName: string | undefined) => void,
 ): void {
   for (let from = 0; from < members.length;) {
-    noteProgress();
+    noteWork();
     const nameEnd = endOfString(members, from);
     const to = endOfValue(members, nameEnd + 1);
     const isSuspected = suspected.has(hashOfName(members, from, nameEnd));

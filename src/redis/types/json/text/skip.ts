@@ -3,7 +3,7 @@
  *
  * Stored text is valid, so nothing is checked. Even so, every loop stops at the end of the buffer.
  */
-import { noteProgress } from '../../../../common/progress.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { BACKSLASH, COMMA, END, isClosing, isOpening, QUOTE } from './signs.ts';
 
 /** `from` is the offset of the opening quote. Returns the offset after the closing quote. */
@@ -13,7 +13,7 @@ export function endOfString(bytes: Buffer, from: number): number {
     const byte = bytes[at];
     if (byte === QUOTE) return at + 1;
     if (byte === BACKSLASH) at += 1;
-    if ((at & 0xff_fe) === 0) noteProgress();
+    if ((at & 0xff_fe) === 0) noteWork();
   }
   return length;
 }
@@ -32,7 +32,7 @@ function endOfContainer(bytes: Buffer, from: number): number {
   for (let at = from; at < length; at += 1) {
     const byte = bytes[at] ?? END;
     if (byte === QUOTE) at = endOfString(bytes, at) - 1;
-    else if (byte === COMMA) noteProgress();
+    else if (byte === COMMA) noteWork();
     else if (isOpening(byte)) depth += 1;
     else if (isClosing(byte) && (depth -= 1) === 0) return at + 1;
   }

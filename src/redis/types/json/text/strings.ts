@@ -2,7 +2,7 @@
  * Strings in compact (normalized) JSON text. They are UTF-8, and only quotes, backslashes and control characters are
  * escaped, always in the same way. So strings can be compared for equality without unescaping them.
  */
-import { noteProgress } from '../../../../common/progress.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { roomFor } from '../../../../common/util/short-copy.ts';
 import { BACKSLASH, END } from './signs.ts';
 
@@ -25,7 +25,7 @@ export function unquoted(text: Buffer): Buffer {
   const bytes = roomFor(inner.length);
   let end = 0;
   for (let at = 0; at < inner.length; end += 1) {
-    noteProgress();
+    noteWork();
     const byte = inner[at] ?? END;
     const letter = byte === BACKSLASH ? (inner[at + 1] ?? END) : undefined;
     if (letter === LETTER_U) bytes[end] = Number.parseInt(inner.toString('latin1', at + 2, at + 6), 16);

@@ -2,7 +2,7 @@
  * The JSON tokenizer: validates strings, numbers and punctuation, and copies them to the output in compact (normalized)
  * form. The grammar is in `compact.ts`.
  */
-import { noteProgress } from '../../../../common/progress.ts';
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { putBytes, putText, roomFor } from '../../../../common/util/short-copy.ts';
 import { compactNumber, EXACT_DIGITS_MAX } from './numbers.ts';
 import { BACKSLASH, END, isDigit, MINUS, QUOTE, ZERO } from './signs.ts';
@@ -28,7 +28,7 @@ const isSpace = (byte: number): boolean =>
 function linesIn(text: Buffer): number {
   let lines = 1;
   for (let at = text.indexOf(LINE_FEED); at !== -1; at = text.indexOf(LINE_FEED, at + 1)) {
-    noteProgress();
+    noteWork();
     lines += 1;
   }
   return lines;
@@ -76,7 +76,7 @@ export class Tokens {
   copyString(): void {
     this.copySign(QUOTE);
     for (let byte = this.#copyPlain(); byte !== QUOTE; byte = this.#copyPlain()) {
-      noteProgress();
+      noteWork();
       if (byte === BACKSLASH) this.#copyEscape();
       else if (byte >= 0x80) this.#copyCharacter();
       else if (byte < SPACE)
@@ -184,7 +184,7 @@ export class Tokens {
   /** Skips one or more digits, and returns the offset after them. */
   #passDigits(from: number): number {
     let at = from;
-    for (; isDigit(this.#input[at] ?? END); at += 1) if (at % RUN_BYTES === 0) noteProgress();
+    for (; isDigit(this.#input[at] ?? END); at += 1) if (at % RUN_BYTES === 0) noteWork();
     this.#at = at;
     if (at === from) throw this.problem('invalid number', 'a value');
     return at;

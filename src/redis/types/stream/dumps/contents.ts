@@ -1,6 +1,6 @@
 /** Converts between a stream's stored rows (`../layout.ts`) and plain objects, for dumps and exports. */
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
-import { noteProgress } from '../../../../common/progress.ts';
 import {
   type Contents,
   decodeContents,
@@ -159,7 +159,7 @@ export class StreamOutline implements Omit<WholeStream, 'entries'> {
   add(part: Contents): readonly StreamRow[] {
     const entries: StreamRow[] = [];
     for (const row of rowsOf(part)) {
-      noteProgress();
+      noteWork();
       const [key, value] = row;
       if (key[0] === ROW.entry) entries.push(row);
       else if (isProducerRow(key)) this.#ofProducers.push(row);
@@ -268,7 +268,7 @@ export class StreamBuilder {
     this.#add(SETTINGS_KEY, encodeSettings(producers));
     const known = new Set<string>();
     for (const message of producers.messages) {
-      noteProgress();
+      noteWork();
       const lengths = [message.producer.length, message.name.length];
       if (Math.max(...lengths) > NAME_BYTES_MAX) this.#items.giveUp();
       if (this.#items.isOver) break;
@@ -293,7 +293,7 @@ function flawOf({ consumers, pending }: WholeGroup): string | undefined {
   if (names.size < consumers.length) return 'the same consumer twice';
   let before: Id | undefined;
   for (const { id, consumer, turn } of pending) {
-    noteProgress();
+    noteWork();
     if (before !== undefined && !isBelow(before, id)) return 'pending ids that are not in ascending order';
     if (turn === undefined && !names.has(consumer.toString('latin1')))
       return 'a pending id without a consumer';

@@ -6,9 +6,9 @@
  * needs type 27 of Redis 8.8. A dump for Valkey omits the producers, and assigns those ids to a consumer with an empty
  * name, from which any other consumer can claim them.
  */
+import { noteWork } from '../../../../common/memory/drawing.ts';
 import { addTo } from '../../../../common/util/add-to.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
-import { noteProgress } from '../../../../common/progress.ts';
 import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
 import { exactLengthOf, lengthOf, type PartsWriter, type RdbWriter, textOf } from '../../../rdb/plain.ts';
 import {
@@ -69,7 +69,7 @@ function runsOf(entries: readonly StreamRow[]): readonly (readonly StreamRow[])[
 
 const nodesOf = (entries: readonly StreamRow[]): readonly Buffer[] =>
   runsOf(entries).map((run) => {
-    noteProgress();
+    noteWork();
     const base = idIn(run[0]?.[0] ?? EMPTY);
     return Buffer.concat([textOf(base), textOf(packNode(base, run))]);
   });
@@ -85,7 +85,7 @@ function groupBytes(
   const consumers = needsNameless ? [NAMELESS, ...named] : named;
   const owned = new Map(consumers.map((consumer): [string, Id[]] => [consumer.name.toString('latin1'), []]));
   const deliveries = pending.map(({ id, consumer, deliveredAt, count, turn }) => {
-    noteProgress();
+    noteWork();
     if (turn === undefined || form !== WITH_NACKED) owned.get(consumer.toString('latin1'))?.push(id);
     return Buffer.concat([id, timeBytes(turn === undefined ? deliveredAt : 0), exactLengthOf(count)]);
   });
@@ -107,7 +107,7 @@ function groupBytes(
 function producersBytes({ seconds, messagesMax, messages, added, duplicates }: WholeProducers): Buffer {
   const byProducer = new Map<string, Buffer[]>();
   for (const { producer, name, id } of messages) {
-    noteProgress();
+    noteWork();
     addTo(byProducer, producer.toString('latin1'), Buffer.concat([textOf(name), idBytes(id)]));
   }
   const producers = Array.from(byProducer, ([name, own]) =>

@@ -4,7 +4,8 @@
  *     part from 0 ─► reserve memory ─► part from 4,096 ─► … ─► the client's answer
  *                                         └── an error, or the memory limit: the client gets an error
  */
-import { OR_LESS, scaledToMemory } from '../../common/memory-limit.ts';
+import { hasRoom, memoryFailure } from '../../common/memory/drawing.ts';
+import { OR_LESS, scaledToMemory } from '../../common/memory/limits.ts';
 import { fault } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
@@ -30,7 +31,7 @@ export interface ListPart<List = Buffer> {
 /** Asks for the part that begins at element `from`. `hear` is called once, with the part or an error. */
 export type AskPart = (from: number, hear: (part: ListPart | Failure) => void) => void;
 
-export class Gathering {
+export class ReplyAssembly {
   readonly #bytesMax: number;
   #bytes = 0;
 
@@ -54,6 +55,7 @@ export class Gathering {
       const { next, total, list } = part;
       const bytes = lists.bytesWith(list, next / total);
       if (this.#bytes - held + bytes > this.#bytesMax) return fail(tooLarge);
+      if (bytes > held && !hasRoom(bytes)) return fail(memoryFailure());
       hold(bytes);
       lists.add(list, bytes);
       if (next < total) return ask(next, hear);

@@ -1,20 +1,21 @@
 import { expect } from 'chai';
 
-import { Budget, Exhausted } from '../../../src/redis/lua/budget.ts';
+import type { Meter } from '../../../src/common/memory/meter.ts';
+import { Exhausted, scriptMeterOf } from '../../../src/redis/lua/limits.ts';
 import { deep } from './depth.ts';
 import { endless } from './endless.ts';
 import { limits, wireOf } from './scene.ts';
 
-const budgetOf = (change: Partial<typeof limits>): Budget => new Budget({ ...limits, ...change });
+const meterOf = (change: Partial<typeof limits>): Meter => scriptMeterOf({ ...limits, ...change });
 
 const FOREVER = 'while true do end';
 
-describe('the budget of a script', () => {
+describe('the limits of a script', () => {
   it('ends every endless script by the clock, though it has many steps left', () => {
     for (const text of endless) {
       let looks = 0;
-      const budget = budgetOf({ steps: 1e9, isOver: () => (looks += 1) > 8 });
-      const answer = wireOf(text, { budget, call: () => 1 });
+      const meter = meterOf({ steps: 1e9, isOver: () => (looks += 1) > 8 });
+      const answer = wireOf(text, { meter, call: () => 1 });
       expect(answer, text).to.match(/^-ERR the script takes too much (time|memory) script: /);
       if (answer.includes('time')) expect(looks, text).to.equal(9);
     }
@@ -22,7 +23,7 @@ describe('the budget of a script', () => {
 
   it('ends them by their steps where the clock stands still', () => {
     for (const text of endless) {
-      const answer = wireOf(text, { budget: budgetOf({ steps: 6_000 }), call: () => 1 });
+      const answer = wireOf(text, { meter: meterOf({ steps: 6_000 }), call: () => 1 });
       expect(answer, text).to.match(/^-ERR the script takes too much (time|memory) script: /);
     }
   });
@@ -42,7 +43,7 @@ describe('the budget of a script', () => {
         `pcall(pcall, function() ${used} end) return "caught"`,
         `pcall(load, function() ${used} end) return "caught"`,
       ]) {
-        const answer = wireOf(text, { budget: budgetOf({ steps: 5_000 }) });
+        const answer = wireOf(text, { meter: meterOf({ steps: 5_000 }) });
         expect(answer, text).to.match(/^-ERR the script takes too much (time|memory)/);
       }
     }
@@ -50,7 +51,7 @@ describe('the budget of a script', () => {
 
   it('bounds one string, and all memory together', () => {
     const small = (text: string): string =>
-      wireOf(text, { budget: budgetOf({ bytes: 5_000, stringBytes: 1_000 }) });
+      wireOf(text, { meter: meterOf({ bytes: 5_000, stringBytes: 1_000 }) });
     expect(small('return #string.rep("x", 1000)')).to.equal(':1000\r\n');
     for (const text of [
       'return string.rep("x", 1001)',
@@ -72,10 +73,10 @@ describe('the budget of a script', () => {
   });
 
   it('is one for all that runs on it, and stays used up', () => {
-    const budget = budgetOf({ steps: 5_000 });
-    expect(wireOf('for i = 1, 3000 do end return 1', { budget })).to.equal(':1\r\n');
-    expect(wireOf('for i = 1, 3000 do end return 1', { budget })).to.contain('too much time');
-    expect(() => budget.spend(3_000)).to.throw(Exhausted);
+    const meter = meterOf({ steps: 5_000 });
+    expect(wireOf('for i = 1, 3000 do end return 1', { meter })).to.equal(':1\r\n');
+    expect(wireOf('for i = 1, 3000 do end return 1', { meter })).to.contain('too much time');
+    expect(() => meter.spend(3_000)).to.throw(Exhausted);
   });
 });
 
@@ -87,9 +88,9 @@ describe('the stack of the process', () => {
   // If it ran out in the middle of a command, that could leave something half done.
   for (const [index, text] of deep.entries()) {
     it(`is enough for deep script ${index + 1}, with something left for commands`, () => {
-      const budget = budgetOf({ steps: 200_000 });
+      const meter = meterOf({ steps: 200_000 });
       expect(
-        sunk(1_500, () => wireOf(text, { budget })),
+        sunk(1_500, () => wireOf(text, { meter })),
         text,
       ).to.match(
         /^-ERR (Error compiling .*)?(user_script:1: )*(stack overflow|pattern too complex|the script takes too much time|chunk has too many syntax levels)/,

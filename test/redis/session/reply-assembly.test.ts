@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { encodeReply } from '../../../src/redis/protocol/writer.ts';
-import { type AskPart, Gathering, type ListPart } from '../../../src/redis/session/gathering.ts';
+import { type AskPart, ReplyAssembly, type ListPart } from '../../../src/redis/session/reply-assembly.ts';
 
 const list = encodeReply([Buffer.from('x'.repeat(100))], 2);
 
@@ -24,13 +24,13 @@ describe('a long answer that is gathered', () => {
       hear({ next: from + 1, total, list });
 
   it('is asked for part by part', () => {
-    new Gathering().begin(parts(3), ticket);
+    new ReplyAssembly().begin(parts(3), ticket);
     expect(answers).to.deep.equal([`*3\r\n${list.toString('latin1', 4).repeat(3)}`]);
   });
 
   it('ends with an error that comes in place of a part', () => {
     const asked: number[] = [];
-    new Gathering().begin((from, hear) => {
+    new ReplyAssembly().begin((from, hear) => {
       asked.push(from);
       hear(from < 2 ? { next: from + 1, total: 9, list } : new Failure('ERR no'));
     }, ticket);
@@ -38,7 +38,7 @@ describe('a long answer that is gathered', () => {
   });
 
   it('is refused if all of them take too much memory, until others have ended', () => {
-    const gathering = new Gathering(1_000);
+    const gathering = new ReplyAssembly(1_000);
     const waiting: ((part: ListPart | Failure) => void)[] = [];
     gathering.begin((_, hear) => void waiting.push(hear), ticket);
     waiting.shift()?.({ next: 1, total: 6, list });

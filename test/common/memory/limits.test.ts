@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { limitMemoryTo, scaledToMemory } from '../../src/common/memory-limit.ts';
-import { Gathering } from '../../src/redis/types/gathering.ts';
+import { limitMemoryTo, scaledToMemory } from '../../../src/common/memory/limits.ts';
+import { Gathering } from '../../../src/redis/types/gathering.ts';
 
 const MIB = 1 << 20;
 
@@ -14,6 +14,11 @@ describe('limits that follow the memory', () => {
       return scaledToMemory(64);
     });
     expect(limits).to.deep.equal([64, 64, 64, 32, 32, 16, 8, 8]);
+  });
+
+  it('follow a heap that is small for its machine', () => {
+    limitMemoryTo(24_000 * MIB, 256 * MIB);
+    expect(scaledToMemory(64)).to.equal(16);
   });
 
   it('refuse a reply that a larger server gathers', () => {

@@ -2,9 +2,9 @@
  * Counts the bytes that a query reads and allocates while it processes results. The count decides when the query
  * yields. It also limits the time and memory spent on a single result, during which the query cannot pause.
  */
-import { noteProgress } from '../../../common/progress.ts';
-import { searchError } from '../errors.ts';
-import type { MemoryAccount } from '../memory.ts';
+import { searchLimit } from '../errors.ts';
+import { Meter } from '../../../common/memory/meter.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { type Value, weightOf } from './value.ts';
 
 /** The limit per result: enough for the largest JSON document, but below V8's maximum string length. */
@@ -19,15 +19,19 @@ export const OPERATION_BYTES = 32;
 /** The cost, in bytes, charged for finding a value in a document, which takes a microsecond or two. */
 const LOADING_BYTES = 1024;
 
-export class Budget {
+export class Pacer {
   readonly #reserve: ((bytes: number) => void) | undefined;
-  readonly #resultMibMax: number;
+  /** The meter of the current result. */
+  readonly #result: Meter;
   #stepBytes = 0;
-  #resultBytes = 0;
 
   constructor(memory: MemoryAccount | undefined, resultMibMax = RESULT_MIB_MAX) {
     this.#reserve = memory?.peakMeter();
-    this.#resultMibMax = resultMibMax;
+    const tooMuch = `computing one result may read and allocate at most ${resultMibMax} MiB`;
+    this.#result = new Meter({
+      bytes: resultMibMax * 2 ** 20,
+      errorOf: () => searchLimit(tooMuch),
+    });
   }
 
   /**
@@ -35,11 +39,8 @@ export class Budget {
    * @throws Refusal if the result exceeds its limit or the query runs out of memory.
    */
   spend(bytes: number): void {
-    noteProgress();
-    this.#resultBytes += bytes;
-    if (this.#resultBytes > this.#resultMibMax * 2 ** 20)
-      throw searchError(`LIMIT computing one result may read and allocate at most ${this.#resultMibMax} MiB`);
-    this.#reserve?.(this.#resultBytes);
+    this.#result.take(0, bytes);
+    this.#reserve?.(this.#result.bytes);
   }
 
   /** Counts bytes towards the next yield only. Their memory is accounted for elsewhere. */
@@ -60,8 +61,8 @@ export class Budget {
 
   /** Ends the work on one result, and returns whether to yield. */
   settle(): boolean {
-    this.#stepBytes += this.#resultBytes + OPERATION_BYTES;
-    this.#resultBytes = 0;
+    this.#stepBytes += this.#result.bytes + OPERATION_BYTES;
+    this.#result.releaseAll();
     if (this.#stepBytes < BYTES_PER_STEP) return false;
     this.#stepBytes = 0;
     return true;

@@ -1,8 +1,9 @@
 /**
- * Memory accounting for search (protocol, Q8). Each index, query and cursor has an account, which it charges before
- * allocating memory. Accounts draw on a shared, limited pool, and return all their bytes when they are closed.
+ * Accounts for memory that outlives a command: an index, a query, a cursor, a reply that is being assembled. Each is
+ * charged before memory is allocated, and returns all its bytes when it is closed. Accounts of one kind share a pool,
+ * which has that kind's share of the memory, and all draw on the root (`drawing.ts`).
  */
-import type { Refusal } from '../keyspace/refusal.ts';
+import { draw } from './drawing.ts';
 
 export interface MemoryPool {
   bytes: number;
@@ -10,7 +11,7 @@ export interface MemoryPool {
   /** The limit for each account, if it is lower than `bytesMax`. */
   readonly accountBytesMax?: number;
   /** The error to throw when the pool is exhausted. */
-  readonly refusal: Refusal;
+  readonly refusal: Error;
 }
 
 export class MemoryAccount {
@@ -28,13 +29,14 @@ export class MemoryAccount {
 
   /**
    * Charges bytes to the account.
-   * @throws Refusal if the pool is exhausted. The index or query is then discarded, so the caller need not undo partial
-   * changes.
+   * @throws The pool's refusal, or `OutOfMemory`. The index or query is then discarded, so the caller need not undo
+   * partial changes.
    */
   take(bytes: number): void {
     const pool = this.#pool;
     if (pool.bytes + bytes > pool.bytesMax) throw pool.refusal;
     if (this.#bytes + bytes > (pool.accountBytesMax ?? Infinity)) throw pool.refusal;
+    draw(bytes);
     pool.bytes += bytes;
     this.#bytes += bytes;
   }

@@ -1,5 +1,5 @@
 /**
- * Scales caches and per-client limits to the memory that this process may use. The limits are designed for 2 GiB, and
+ * How much memory this process may use, and the limits that follow from it. Fixed limits are designed for 2 GiB, and
  * are halved with each halving of the memory.
  *
  * A server calls `limitMemoryTo` once in each thread, before it creates any state machine. So state machines stay
@@ -20,17 +20,25 @@ const DIVISOR_MAX = 8;
 export const OR_LESS = '(less on a server with under 2 GiB of memory)';
 
 // eslint-disable-next-line no-restricted-syntax -- It is set once, before the first step.
-let divisor = 1;
+let memoryBytes = Infinity;
 // eslint-disable-next-line no-restricted-syntax -- The same.
-let isAmple = true;
+let divisor = 1;
 
-export function limitMemoryTo(bytes: number): void {
-  divisor = Math.min(DIVISOR_MAX, 2 ** Math.max(0, Math.ceil(Math.log2(ENOUGH_BYTES / bytes))));
-  isAmple = bytes >= 2 * ENOUGH_BYTES;
+/** Node.js gives its heap half of a small machine. So a small heap counts as a machine of twice its size. */
+export function limitMemoryTo(processBytes: number, heapBytes = Infinity): void {
+  memoryBytes = Math.min(processBytes, 2 * heapBytes);
+  divisor = Math.min(DIVISOR_MAX, 2 ** Math.max(0, Math.ceil(Math.log2(ENOUGH_BYTES / memoryBytes))));
 }
 
 /** Scales a limit to this process's memory. A power of two remains a power of two. */
 export const scaledToMemory = (bytes: number): number => bytes / divisor;
 
 /** Like `scaledToMemory`, for a limit that is designed for 4 GiB. */
-export const scaledToAmpleMemory = (bytes: number): number => (isAmple ? bytes : bytes / 2 / divisor);
+export const scaledToAmpleMemory = (bytes: number): number =>
+  memoryBytes >= 2 * ENOUGH_BYTES ? bytes : bytes / 2 / divisor;
+
+/**
+ * The most that one kind of holder may keep: a quarter of the memory, up to 1 GiB. Shares only keep queries, requests
+ * and replies from crowding each other out. Their sum is bounded by the root of the account (`root.ts`).
+ */
+export const shareOfMemory = (): number => Math.min(2 ** 30, Math.floor(memoryBytes / 4));

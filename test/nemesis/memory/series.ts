@@ -1,0 +1,51 @@
+/** A series is one kind of input at growing sizes. The seed chooses the series of each family, and their sizes. */
+import { below, type Prng } from '../../../src/common/util/prng.ts';
+import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+
+export interface Input {
+  readonly title: string;
+  /** Encoded commands. */
+  readonly bytes: Buffer;
+  /** A preparation is sent by one client, and anything else by all clients at once. */
+  readonly isPreparation?: true;
+}
+
+export interface Series {
+  readonly family: string;
+  readonly name: string;
+  /** `share` grows to a little over 1, which is past the limits of a large server. */
+  inputsAt(share: number): Iterable<Input>;
+}
+
+export type Command = string | readonly (string | Buffer)[];
+
+const encoded = (command: Command): Buffer =>
+  encodeCommand(typeof command === 'string' ? command.split(' ') : command);
+
+const titleOf = (command: Command): string =>
+  (typeof command === 'string' ? command : command.map((word) => word.slice(0, 80)).join(' ')).slice(0, 120);
+
+export const inputOf = (...commands: readonly Command[]): Input => ({
+  title: commands.map(titleOf).join(' ; '),
+  bytes: Buffer.concat(commands.map(encoded)),
+});
+
+export const preparationOf = (...commands: readonly Command[]): Input => ({
+  ...inputOf(...commands),
+  isPreparation: true,
+});
+
+export const times = <Item>(count: number, itemAt: (index: number) => Item): Item[] =>
+  Array.from({ length: Math.ceil(count) }, (_, index) => itemAt(index));
+
+export const shuffled = <Item>(items: readonly Item[], random: Prng): Item[] =>
+  items
+    .map((item) => ({ item, place: below(random, 2 ** 30) }))
+    .sort((one, other) => one.place - other.place)
+    .map(({ item }) => item);
+
+/** Doubling shares, of which the last is between 1 and 1.25. */
+export function sharesOf(random: Prng): readonly number[] {
+  const last = 1 + random.next() / 4;
+  return [32, 16, 8, 4, 2, 1].map((divisor) => last / divisor);
+}
