@@ -9,4 +9,6 @@ case ${1--} in
   /*) set -- --include "$@" ;;
   *) file=$PWD/$1 && shift && set -- --include "$file" "$@" ;;
 esac
+# entrypoint.sh has put the variables of other images into this file.
+[ -z "${IMAGE_SETTINGS-}" ] || set -- --include "$IMAGE_SETTINGS" "$@"
 exec "$here/../../dist/server/main.js" "$here/defaults.conf" "$@"
