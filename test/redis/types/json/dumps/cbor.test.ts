@@ -70,22 +70,24 @@ describe('a document in CBOR', () => {
     ]);
   });
 
-  it('prints the floats of an array as briefly as their size allows', () => {
+  it('prints the exact value of each float in an array', () => {
     expect(typed('d856', Float64Array.of(0.1 + 0.2, 2))).to.equal('[0.30000000000000004,2.0]');
-    expect(typed(SINGLE, Float32Array.of(0.3, -1, 1e-45, 3.402_823_5e38, 16_777_216, NaN))).to.equal(
-      '[0.3,-1.0,1e-45,3.4028235e38,16777216.0,null]',
+    expect(typed(SINGLE, Float32Array.of(0.3, -1, 2 ** 30, NaN))).to.equal(
+      '[0.30000001192092896,-1.0,1073741824.0,null]',
     );
-    expect(typed(HALF, Uint16Array.of(0x34_cd, 0x42_48, 0xbc_00, 0x7b_ff, 1, 0x80_00, 0x7c_00))).to.equal(
-      '[0.3,3.14,-1.0,65504.0,6e-8,-0.0,null]',
+    expect(typed(HALF, Uint16Array.of(0x5a_3e, 0x5b_d2, 0xbc_00, 0x7b_ff, 1, 0x80_00, 0x7c_00))).to.equal(
+      '[199.75,250.25,-1.0,65504.0,5.960464477539063e-8,-0.0,null]',
     );
-    expect(typed(BRAIN, Uint16Array.of(0x3e_9a, 0x40_49, 0xc2_f7))).to.equal('[0.3,3.14,-123.5]');
+    expect(typed(BRAIN, Uint16Array.of(0x4e_80, 0x40_49, 0xc2_f7))).to.equal(
+      '[1073741824.0,3.140625,-123.5]',
+    );
   });
 
-  it('prints each float of 32 bits so that it reads back', () => {
+  it('prints each float of 32 bits so that it reads back as the same double', () => {
     const floats = fc.float32Array({ noNaN: true, noDefaultInfinity: true });
     fc.assert(
       fc.property(floats, (array) => {
-        expect(Float32Array.from(JSON.parse(typed(SINGLE, array)) as number[])).to.deep.equal(array);
+        expect(JSON.parse(typed(SINGLE, array))).to.deep.equal([...array]);
       }),
       SEEDED,
     );
