@@ -82,11 +82,15 @@ export class Replay {
 
   #onIndex(name: string, logged: readonly Buffer[]): readonly Step[] {
     const { partitions } = this.#options;
-    const command = translated(name, logged, {
-      partitions,
-      isIndexSkipped: () => false,
-      advice: DROP_ADVICE,
-    });
+    const command = translated(
+      name,
+      { args: logged, database: this.#database },
+      {
+        partitions,
+        isIndexSkipped: () => false,
+        advice: DROP_ADVICE,
+      },
+    );
     return command === undefined ? [] : [{ kind: 'write', partition: 0, command }];
   }
 

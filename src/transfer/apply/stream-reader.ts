@@ -202,7 +202,8 @@ export class StreamReader {
   }
 
   #onIndex(name: string, args: readonly Buffer[]): void {
-    const command = this.#indexRouting && translated(name, args, this.#indexRouting);
+    const command =
+      this.#indexRouting && translated(name, { args, database: this.#database }, this.#indexRouting);
     this.counts.commands += 1;
     if (command === undefined) this.counts.skipped += 1;
     else this.#queues.add(0, command);

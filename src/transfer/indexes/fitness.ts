@@ -14,6 +14,9 @@ export const SKIP_ADVICE = '--skip-index leaves indexes out';
 
 export const ONE_PARTITION = 'search needs a cluster with one partition';
 
+export const onlyInDatabase0 = (database: number): string =>
+  `it is in database ${database}, and Piazza has indexes only in database 0`;
+
 /** The parsed definition of an index, or the reason why Piazza does not support it. */
 export function definitionOf({ command, lack }: Pick<CatalogItem, 'command' | 'lack'>): Definition | string {
   try {

@@ -44,10 +44,22 @@ export function itemOfInfo(name: string, reply: Reply): CatalogItem {
     textIn(rule.get('DEFAULTSCORE') ?? 0),
     ...listed('PREFIX', listIn(rule.get('PREFIXES')).map(textIn)),
     ...listIn(info.get('INDEXOPTIONS')).map(textIn),
+    ...(textIn(info.get('WITHOFFSETS')) === '0' ? ['NOOFFSETS'] : []),
     ...stopwordsOf(info),
     ...schemaOf(fields),
   ]);
-  return { kind: 'index', name, index: name, command };
+  return { kind: 'index', name, index: name, command, lack: lackIn(info) };
+}
+
+/** valkey-search's default, in sorted order. */
+const PUNCTUATION_PRESET = '!"#$%&\'()*+,-./:;<=>?@[\\]^{|}~';
+
+/** Detects the options of valkey-search that would make Piazza find other words in a text. */
+function lackIn(info: Entries): string | undefined {
+  const punctuation = [...new Set(textIn(info.get('PUNCTUATION')))].sort().join('');
+  if (punctuation !== '' && punctuation !== PUNCTUATION_PRESET) return 'PUNCTUATION is not supported';
+  const stemMin = textIn(info.get('MINSTEMSIZE') ?? 4);
+  return stemMin === '4' ? undefined : 'MINSTEMSIZE other than 4 is not supported';
 }
 
 /** The STOPWORDS option. Omitted for the default stop words, which valkey-search lists explicitly. */

@@ -7,9 +7,10 @@ import { isWord } from '../../redis/commands/parse/word.ts';
 import { commandOf } from '../../redis/search/definition/words.ts';
 import { ApplyError, nameText } from '../apply/apply-error.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
-import { definitionOf, ONE_PARTITION } from './fitness.ts';
+import { definitionOf, ONE_PARTITION, onlyInDatabase0 } from './fitness.ts';
 
 type Args = readonly Buffer[];
+type Logged = Pick<Part, 'args' | 'database'>;
 
 /** RediSearch logs forms such as FT._CREATEIFNX, and from version 8 puts `_` before them. */
 const NAME =
@@ -30,7 +31,7 @@ export interface IndexRouting {
  *
  * @throws ApplyError if Piazza cannot hold the index.
  */
-export function translated(name: string, logged: Args, routing: IndexRouting): Part | undefined {
+export function translated(name: string, logged: Logged, routing: IndexRouting): Part | undefined {
   const args = wordsFor(name, logged, routing);
   if (args === undefined) return undefined;
   const checked = checkCommand(args);
@@ -42,14 +43,18 @@ export function translated(name: string, logged: Args, routing: IndexRouting): P
 
 function wordsFor(
   name: string,
-  args: Args,
+  { args, database = 0 }: Logged,
   { partitions, isIndexSkipped, advice }: IndexRouting,
 ): Args | undefined {
   const action = NAME.exec(name)?.[1] ?? '';
-  const index = indexIn(action, args);
+  const named = indexIn(action, args);
+  // Only valkey-search creates indexes in other databases.
+  const isElsewhere = action === 'create' && database > 0;
+  const index = named && isElsewhere ? Buffer.concat([Buffer.from(`db${database}:`), named]) : named;
   if (index === undefined || isIndexSkipped(index.toString('latin1')))
     return partitions > 1 ? undefined : removalOf(action, args);
-  const why = partitions > 1 ? ONE_PARTITION : refusalOf(action, args);
+  const lack = isElsewhere ? onlyInDatabase0(database) : refusalOf(action, args);
+  const why = partitions > 1 ? ONE_PARTITION : lack;
   if (why !== undefined)
     throw new ApplyError(`Piazza cannot hold the search index ${nameText(index)}: ${why}; ${advice}`);
   return [Buffer.from(name.replace(/^_/, '').toUpperCase()), ...args.slice(1)];

@@ -18,6 +18,7 @@ import { commandOf } from '../../redis/search/definition/words.ts';
 import { codeOf, detailOf } from '../../client/retry.ts';
 import type { Server } from '../remote/server.ts';
 import { itemOfInfo, listIn, textIn } from './info-reader.ts';
+import { indexesOfOtherDatabases } from './other-databases.ts';
 
 type Asked = Pick<Server, 'name' | 'ask'>;
 type Items = readonly CatalogItem[];
@@ -46,6 +47,7 @@ export async function catalogOfRedis(server: Asked, others: Items = []): Promise
   const known = new Set(items.map(({ name }) => name));
   const aliases = others.filter(({ kind, name }) => kind === 'alias' && !known.has(name));
   addAll(items, (await Promise.all(aliases.map(({ name }) => aliasAt(server, name)))).flat());
+  addAll(items, await indexesOfOtherDatabases(server, listIn(names).length));
   return items;
 }
 

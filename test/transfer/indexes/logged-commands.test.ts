@@ -44,6 +44,14 @@ describe('search indexes in a move by psync', () => {
     ]);
   });
 
+  it('stop the move if they are created outside database 0, unless they are skipped', async () => {
+    const stream = streamOf('SELECT 3', 'FT.CREATE i SCHEMA t TAG');
+    expect(JSON.stringify(await new Scene({ stream }).run())).to.include('only in database 0');
+    const scene = new Scene({ stream });
+    await scene.run({ skip: [indexPattern('db3:i')] });
+    expect(scene.lines).to.deep.equal([]);
+  });
+
   it('come only from the first master of a Redis Cluster', async () => {
     const scene = new Scene({ dump: REDISEARCH_DUMP, stream: streamOf('_FT._DROPINDEXIFX jobs') });
     await scene.run({ source: 1, sources: 2 });

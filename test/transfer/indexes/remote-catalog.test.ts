@@ -1,11 +1,12 @@
 import { expect } from 'chai';
 
 import type { Words } from '../../../src/client/words.ts';
-import { Failure, type Reply } from '../../../src/common/reply.ts';
+import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
 import { decodeReply } from '../../../src/redis/protocol/decoder.ts';
 import { encodeReply } from '../../../src/redis/protocol/writer.ts';
 import { catalogDifferences } from '../../../src/transfer/indexes/differences.ts';
 import { obstacleIn } from '../../../src/transfer/indexes/fitness.ts';
+import { listIn } from '../../../src/transfer/indexes/info-reader.ts';
 import { catalogOfRedis } from '../../../src/transfer/indexes/remote-catalog.ts';
 import { infoAfter, itemsOf, JOBS, NOTES } from '../../support/search-catalogs.ts';
 
@@ -56,6 +57,41 @@ describe('the search indexes of a Redis', () => {
       'SCHEMA t AS t TEXT NOSTEM v AS v VECTOR HNSW 8 TYPE FLOAT32 DIM 3 DISTANCE_METRIC L2 M 8',
     );
   });
+
+  it('stop a move if valkey-search splits or stems words in another way than Piazza', async () => {
+    const itemsWith = (options: string) => {
+      const info = [...listIn(infoWith(list('identifier t attribute t type TEXT'))), ...list(options)];
+      return catalogOfRedis(serverWith({ ...jobs, 'FT.INFO jobs': info }));
+    };
+    const usual = await itemsWith(
+      'punctuation ,.<>{}[]"\':;!@#$%^&*()-+=~/\\|? with_offsets 0 min_stem_size 4',
+    );
+    expect(obstacleIn(usual, 1)).to.equal(undefined);
+    expect(usual[0].command.join(' ')).to.include('NOOFFSETS');
+    expect(obstacleIn(await itemsWith('punctuation ,.'), 1)).to.include('PUNCTUATION');
+    expect(obstacleIn(await itemsWith('min_stem_size 6'), 1)).to.include('MINSTEMSIZE');
+  });
+
+  for (const count of ['search_number_of_indexes:2', ''])
+    it(`stop a move if valkey-search has one in another database, with INFO "${count}"`, async () => {
+      let selected = 0;
+      const first = serverWith({
+        ...jobs,
+        'INFO server': Buffer.from('valkey_version:9.1.0\r\n'),
+        'INFO search': Buffer.from(`${count}\r\n`),
+      });
+      const ask = (words: Words): Promise<Reply> => {
+        if (words[0] === 'FT._LIST' && selected > 0)
+          return Promise.resolve(selected === 3 ? list('jobs') : []);
+        if (words[0] !== 'SELECT') return first.ask(words);
+        if (Number(words[1]) > 15) return Promise.resolve(new Failure('ERR DB index is out of range'));
+        selected = Number(words[1]);
+        return Promise.resolve(OK);
+      };
+      const items = await catalogOfRedis({ name: 'old', ask });
+      expect([items.map(({ name }) => name), selected]).to.deep.equal([['jobs', 'db3:jobs'], 0]);
+      expect(obstacleIn(items, 1)).to.include('db3:jobs').and.include('only in database 0');
+    });
 
   it('are none without the module', async () => {
     expect(await catalogOfRedis(serverWith({}))).to.deep.equal([]);
