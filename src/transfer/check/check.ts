@@ -112,11 +112,19 @@ async function sourceFacts(server: CheckedSource): Promise<SourceFacts> {
   const info = await server.info('all');
   const modules = listIn(await server.ask(['MODULE', 'LIST'])).map((module) => textOf(listIn(module)[1]));
   const [, effects] = listIn(await server.ask(['CONFIG', 'GET', 'lua-replicate-commands']));
+  const [, deepPaths] = listIn(await server.ask(['CONFIG', 'GET', 'json-auto-create-deep-paths']));
   const major = Number.parseInt(info.get('redis_version') ?? '', 10);
   const sendsScripts = major < 5 || (major < 7 && textOf(effects) === 'no');
   const keyCounts = new Map(Array.from(await keyspaceOf(server), ([number, { keys }]) => [number, keys]));
   const others = modules.filter((name) => !BUILT_IN.has(name));
-  return { name: server.name, info, keyCounts, modules: others, sendsScripts };
+  return {
+    name: server.name,
+    info,
+    keyCounts,
+    modules: others,
+    sendsScripts,
+    createsJsonPaths: textOf(deepPaths) === 'yes',
+  };
 }
 
 const listIn = (reply: Reply): readonly Reply[] => (isList(reply) ? reply : []);

@@ -22,6 +22,8 @@ export interface SourceFacts {
   readonly modules: readonly string[];
   /** Whether the source replicates scripts instead of their effects. */
   readonly sendsScripts: boolean;
+  /** Whether JSON writes create the missing objects along their path there. */
+  readonly createsJsonPaths?: boolean;
 }
 
 export interface ClusterFacts {

@@ -15,6 +15,10 @@ export function sourceFindings(source: SourceFacts, databases: number): CheckFin
   }
   if (sendsScripts && (info.has('cmdstat_eval') || info.has('cmdstat_evalsha')))
     findings.push({ severity: 'warning', text: VERBATIM_SCRIPTS });
+  if (source.createsJsonPaths === true) {
+    const text = `${name} has json-auto-create-deep-paths yes, and Piazza creates no missing paths: let clients create them, and restart ${name} without it`;
+    findings.push({ severity: 'obstacle', text });
+  }
   if (modules.length > 0) {
     const text = `${name} has modules, whose commands and keys Piazza lacks: ${modules.join(', ')}`;
     findings.push({ severity: 'note', text });

@@ -97,6 +97,13 @@ export const moves: readonly Bug[] = [
     ],
   },
   {
+    name: 'missing-json-path-is-passed-over',
+    rule: 'T4',
+    leavesOut: 'A JSON write along a path that the source has created changes nothing, and gives no error.',
+    test: 'test/slave/serving/move/batches.test.ts',
+    edits: [{ file: BATCHES, find: 'refusal ?? runPart(', replace: 'runPart(' }],
+  },
+  {
     name: 'batch-goes-on-after-an-error',
     rule: 'T4',
     leavesOut: 'A command that fails is passed over, and the data differs from that of the source.',

@@ -33,10 +33,10 @@ describe('the entry point of the image', () => {
     variables = {};
     chmodSync(root, 0o755);
     cpSync('deploy/image', at(SCRIPTS), { recursive: true });
-    for (const folder of ['bin', 'data', 'opt/piazza/dist/server']) mkdirSync(at(folder), { recursive: true });
+    for (const folder of ['bin', 'data', 'opt/piazza/dist/server'])
+      mkdirSync(at(folder), { recursive: true });
     writeFileSync(at('opt/piazza/dist/server/main.js'), STAND_IN, { mode: 0o755 });
-    for (const name of ['redis', 'valkey'])
-      symlinkSync(at(`${SCRIPTS}/server.sh`), at(`bin/${name}-server`));
+    for (const name of ['redis', 'valkey']) symlinkSync(at(`${SCRIPTS}/server.sh`), at(`bin/${name}-server`));
     writeFileSync(at('data/redis.conf'), 'bind 127.0.0.9\nprotected-mode yes\nport 7\ndir /elsewhere\n');
   });
 
@@ -89,11 +89,7 @@ describe('the entry point of the image', () => {
       ...wanted,
       port: 8,
     });
-    expect(started('redis-server', '-', '--port', '8').args.slice(1)).to.deep.equal([
-      '--port',
-      '8',
-      '-',
-    ]);
+    expect(started('redis-server', '-', '--port', '8').args.slice(1)).to.deep.equal(['--port', '8', '-']);
   });
 
   it('gives the volume to user 999, unless user 1000 has data in it', function () {
@@ -114,7 +110,9 @@ describe('the entry point of the image', () => {
     const ours = ['dump.rdb', 'piazza-server/wal/1', 'appendonlydir/a', 'log/a.aof.manifest'];
     const foreign = ['.git/config', 'src/fixture.rdb', 'notes.txt'];
     for (const name of [...ours, ...foreign]) chownSync(put(`data/${name}`), 1234, 1234);
-    const owners = (names: readonly string[]) => [...new Set(names.map((name) => statSync(at(`data/${name}`)).uid))];
+    const owners = (names: readonly string[]) => [
+      ...new Set(names.map((name) => statSync(at(`data/${name}`)).uid)),
+    ];
     variables = { SKIP_DROP_PRIVS: '1' };
     expect(started().user).to.equal(0);
     variables = { SKIP_FIX_PERMS: '1' };
@@ -175,7 +173,11 @@ describe('the entry point of the image', () => {
     };
     const { isPlainOff, redis } = setupOf();
     expect(isPlainOff).to.equal(true);
-    expect(redis).to.include({ 'tls-port': '6379', 'tls-auth-clients': 'yes', 'tls-ca-cert-file': at('ca.crt') });
+    expect(redis).to.include({
+      'tls-port': '6379',
+      'tls-auth-clients': 'yes',
+      'tls-ca-cert-file': at('ca.crt'),
+    });
   });
 
   it("reads Bitnami's overrides after the variables, and its whole file instead of them", () => {

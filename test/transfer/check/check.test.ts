@@ -14,6 +14,8 @@ interface Sides {
   /** The type of each key, in each database. */
   readonly keys?: Readonly<Record<string, string>>;
   readonly cursor?: string;
+  /** The name of a setting that is `yes`. */
+  readonly enabled?: string;
   readonly forbidden?: string;
   /** A field that INFO leaves out. */
   readonly hidden?: string;
@@ -26,7 +28,7 @@ interface Sides {
   readonly spoolFreeBytes?: number;
 }
 
-function sourceOf({ info = {}, keys = {}, cursor = '0', forbidden, hidden }: Sides): CheckedSource {
+function sourceOf({ info = {}, keys = {}, cursor = '0', forbidden, hidden, enabled }: Sides): CheckedSource {
   const demand = ([name, word]: Words): Promise<Reply> => {
     if (name === forbidden) return Promise.reject(new RefusedError('NOPERM', `old refuses ${forbidden}`));
     if (name === 'SCAN')
@@ -41,8 +43,13 @@ function sourceOf({ info = {}, keys = {}, cursor = '0', forbidden, hidden }: Sid
   return {
     name: 'old',
     demand,
-    ask: ([name]) =>
-      Promise.resolve(name === 'DBSIZE' ? Object.keys(keys).length : new Failure('ERR unknown command')),
+    ask: ([name, , setting = '']) => {
+      if (name === 'CONFIG' && setting === enabled)
+        return Promise.resolve([Buffer.from(enabled), Buffer.from('yes')]);
+      return Promise.resolve(
+        name === 'DBSIZE' ? Object.keys(keys).length : new Failure('ERR unknown command'),
+      );
+    },
     info: () => Promise.resolve(fields),
   };
 }
@@ -187,6 +194,12 @@ describe('the check of a move', () => {
   it('advises a backlog for a minute of writes', async () => {
     const [line] = await linesOf({ info: { repl_backlog_size: 1 << 20, instantaneous_input_kbps: 2_048 } });
     expect(line).to.match(/more than 1.0 MiB of writes at old: .* repl-backlog-size 120mb$/);
+  });
+
+  it('refuses a source whose JSON writes create missing paths', async () => {
+    expect((await linesOf({ enabled: 'json-auto-create-deep-paths' })).join()).to.match(
+      /^obstacle: old has json-auto-create-deep-paths yes/,
+    );
   });
 
   it('warns of a source that replicates scripts as they are', async () => {

@@ -32,6 +32,8 @@ import { type AofPart, type CheckedAof, chunksOf, refusal, refusalAt, sha1, step
 
 const ID_PREFIX = 'aof-';
 
+const REWRITE_ADVICE = 'BGREWRITEAOF in Redis replaces the logged commands by their results';
+
 interface FilePosition {
   readonly path: string;
   /** The command's offset in the file, or undefined for a record of a dump. */
@@ -141,7 +143,7 @@ class Replayer {
   #passOver({ path, offset }: FilePosition, error: string, command: Part): void {
     const why = `${commandText(command)}: ${error}`;
     if (offset === undefined) throw refusal(path, `has a key that cannot be stored: ${why}`);
-    if (!failsInRedis(error)) throw refusalAt(path, offset, why);
+    if (!failsInRedis(error)) throw refusalAt(path, offset, `${why}. ${REWRITE_ADVICE}`);
     this.#skipped.warn(`the command at offset ${offset} of ${path} fails, and is passed over: ${why}`);
   }
 

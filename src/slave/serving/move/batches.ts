@@ -24,6 +24,7 @@ import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { Refusal, TOO_MUCH, TOO_SLOW } from '../../../redis/keyspace/refusal.ts';
 import { isScript } from '../../../redis/scripting/script-words.ts';
 import { type Unchecked, uncheckedIn } from '../../../redis/session/transactions/packed-commands.ts';
+import { refusalOfMissingPath } from '../../../redis/types/json/missing-paths.ts';
 import type { State } from '../../state.ts';
 import type { ClientCommand } from '../request.ts';
 import { clearSome } from './clearing.ts';
@@ -138,7 +139,8 @@ function run(writeSet: WriteSet, { args, database }: Unchecked, holdsAll: boolea
   if (database > 0 && database >= (writeSet.databases ?? 0)) return noDatabase;
   if (!holdsAll && !keysOf(spec, args).every((name) => writeSet.holds(name))) return elsewhere;
   try {
-    const reply = runPart(writeSet, { spec, args, database });
+    const refusal = refusalOfMissingPath(spec.name, args, () => writeSet.beginCommand(database));
+    const reply = refusal ?? runPart(writeSet, { spec, args, database });
     return isScript(spec) ? ofScript(reply) : reply;
   } catch (error) {
     // `TOO_MUCH` concerns the whole batch, not this command.

@@ -40,6 +40,34 @@ describe('a batch of a move', () => {
     expect(dispatcher.bench.replica.table.hasPages).to.equal(false);
   });
 
+  for (const line of [
+    'JSON.SET k $.a.b 5',
+    'JSON.SET k .a.b 5 NX',
+    'JSON.MERGE k $.a.b 5',
+    'JSON.MSET k $.c 1 k $.a.b 5',
+    'JSON.MSET new $ {} new $.a.b 5',
+    'JSON.NUMINCRBY k $.n 3',
+    'JSON.ARRAPPEND k $.l 1',
+    'JSON.ARRINSERT k $.l 0 1',
+    'JSON.STRAPPEND k $.s 1',
+  ])
+    it(`is undone by ${line}, whose path the source may have created (T4)`, () => {
+      const dispatcher = moving();
+      expect(dispatcher.batch('m a 0 0 1', '3 JSON.SET k $ {}', `3 ${line}`)).to.match(
+        /command 1 of the batch failed: .*json-auto-create-deep-paths/,
+      );
+      expect(dispatcher.records).to.equal(0);
+    });
+
+  it('takes JSON writes along existing paths, and those that never create one', () => {
+    const dispatcher = moving();
+    const lines = ['SET k $ {}', 'SET k $.a {}', 'MSET k $.a.n 1', 'MERGE k $.l []', 'NUMINCRBY k $..n 2'];
+    const idle = ['SET k $.x.y 1 XX', 'NUMMULTBY k $.x 2', 'NUMINCRBY k $.l[*] 1', 'DEL k $.x'];
+    const batch = [...lines, ...idle, 'ARRAPPEND k $.l 1'].map((line) => `3 JSON.${line}`);
+    expect(dispatcher.batch('m a 0 0 1', ...batch)).to.equal(':1');
+    expect(dispatcher.say('SELECT 3', 'JSON.GET k')[1]).to.include('{"a":{"n":3},"l":[1]}');
+  });
+
   for (const [line, error] of [
     ['LPUSH b x', 'WRONGTYPE'],
     ['NOSUCH b', 'ERR unknown command'],
