@@ -10,7 +10,7 @@ import type { IsSkipped } from '../skipped-keys.ts';
 import { definitionOf, ONE_PARTITION, onlyInDatabase0 } from './fitness.ts';
 
 type Args = readonly Buffer[];
-type Logged = Pick<Part, 'args' | 'database'>;
+type Logged = Required<Pick<Part, 'args' | 'database'>>;
 
 /** RediSearch logs forms such as FT._CREATEIFNX, and from version 8 puts `_` before them. */
 const NAME =
@@ -43,7 +43,7 @@ export function translated(name: string, logged: Logged, routing: IndexRouting):
 
 function wordsFor(
   name: string,
-  { args, database = 0 }: Logged,
+  { args, database }: Logged,
   { partitions, isIndexSkipped, advice }: IndexRouting,
 ): Args | undefined {
   const action = NAME.exec(name)?.[1] ?? '';

@@ -17,7 +17,7 @@ import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import { checkCommand, keysOf } from '../../../redis/commands/check.ts';
 import { isWord } from '../../../redis/commands/parse/word.ts';
-import { runPart } from '../../../redis/commands/part.ts';
+import { type Part, runPart } from '../../../redis/commands/part.ts';
 import { type Batch, batchIn } from '../../../redis/commands/piazza/batch.ts';
 import type { CommandSpec } from '../../../redis/commands/registry.ts';
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
@@ -139,12 +139,17 @@ function run(writeSet: WriteSet, { args, database }: Unchecked, holdsAll: boolea
   if (database > 0 && database >= (writeSet.databases ?? 0)) return noDatabase;
   if (!holdsAll && !keysOf(spec, args).every((name) => writeSet.holds(name))) return elsewhere;
   try {
-    const refusal = refusalOfMissingPath(spec.name, args, () => writeSet.beginCommand(database));
-    const reply = refusal ?? runPart(writeSet, { spec, args, database });
-    return isScript(spec) ? ofScript(reply) : reply;
+    return runLogged(writeSet, { spec, args, database });
   } catch (error) {
     // `TOO_MUCH` concerns the whole batch, not this command.
     if (!(error instanceof Refusal) || error === TOO_MUCH) throw error;
     return error.failure;
   }
+}
+
+function runLogged(writeSet: WriteSet, part: Required<Part>): Reply {
+  const { spec, args, database } = part;
+  const refusal = refusalOfMissingPath(spec.name, args, () => writeSet.beginCommand(database));
+  const reply = refusal ?? runPart(writeSet, part);
+  return isScript(spec) ? ofScript(reply) : reply;
 }
