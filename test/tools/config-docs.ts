@@ -40,7 +40,16 @@ const REDIS_CONF = `### redis.conf
 
 \`piazza-server [FILE] [-] [--directive value …]\` reads what \`redis-server\` reads; its own options may stand in the
 file, too. \`--help\` lists the directives that it follows. The log lists those without effect, such as
-\`hz\`. Others, such as \`replicaof\` or a restriction that cannot be kept, are refused with their line. Unlike in Redis:
+\`hz\`: they only tune Redis, or belong to commands that Piazza lacks. A directive that changes results or access is
+followed, or stops the start:
+
+| directives | followed | refused |
+| --- | --- | --- |
+| \`search-…\`, and the same options after \`loadmodule\` | \`default-dialect\`, \`min-prefix\`, \`max-prefix-expansions\`, \`max-search-results\`, \`max-aggregate-results\`, \`timeout\`, \`cursor-max-idle\` | extensions; another value than Piazza's for \`on-timeout\`, \`on-oom\`, \`min-stem-len\`, \`multi-text-slop\`, \`index-cursor-limit\`, \`default-scorer\` and the like |
+| \`cluster-announce-…\` | an address of the machine, as \`--advertise\` | another host without \`--advertise\` or \`--servers\`; another port |
+| others | \`stream-idmp-…\`, for streams that are created afterwards | \`replicaof\`, other modules, \`json-auto-create-deep-paths yes\`, \`lua-enable-…-api yes\`, a \`locale-collate\` other than \`C\`, the event classes \`ocSTIV\`, a restriction that cannot be kept |
+
+Unlike in Redis:
 
 - A password stays when its line is removed; \`requirepass ""\` ends it.
 - With \`daemonize yes\`, the command returns when the server is ready.

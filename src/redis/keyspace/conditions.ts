@@ -10,11 +10,19 @@ import {
   VALUE_BYTES_MAX,
   wholeWrittenBytesMax,
 } from '../commands/limits.ts';
+import type { SearchSettings } from '../search/settings.ts';
 import type { LayoutCache } from '../types/json/document/layouts.ts';
 import type { DatabaseMap } from './database-map.ts';
 import type { EncodingLimits } from './encoding-limits.ts';
 import type { Effect } from './entry.ts';
 import { ONLY_SHORT_KEYS, ONLY_STRINGS, TOO_LARGE, TOO_LARGE_YET } from './refusal.ts';
+
+/** The server's settings that hold where the data has none of its own. */
+export interface Defaults {
+  /** `stream-idmp-duration` and `stream-idmp-maxsize`, which a stream gets when it is created. */
+  readonly producers: { readonly seconds: number; readonly messagesMax: number };
+  readonly search: SearchSettings;
+}
 
 export interface Conditions {
   /** How many databases there are. */
@@ -40,6 +48,7 @@ export interface Conditions {
   /** Redis' `proto-max-bulk-len`. */
   readonly stringBytesMax?: number | undefined;
   readonly encodingLimits?: EncodingLimits | undefined;
+  readonly defaults?: Defaults | undefined;
   /** The server's cache of the layouts of large JSON documents. Without it, each command reads the whole document. */
   readonly layouts?: LayoutCache | undefined;
   /** Valkey's `rdb-version-check`: whether RESTORE refuses a later format even if it knows the type. */

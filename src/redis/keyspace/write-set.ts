@@ -199,6 +199,10 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.encodingLimits ?? ENCODING_LIMITS_PRESET;
   }
 
+  get defaults(): ReadView['defaults'] {
+    return this.#readView.defaults;
+  }
+
   get isRdbVersionStrict(): boolean | undefined {
     return this.#readView.isRdbVersionStrict;
   }

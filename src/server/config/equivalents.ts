@@ -1,8 +1,10 @@
 /** Translates Redis directives whose meaning depends on other directives into Piazza's equivalents. */
 import { serverSettings } from '../../common/config/server-settings.ts';
+import { DATABASES_PRESET } from '../../redis/commands/database.ts';
 import { firstNameOf } from '../../redis/session/config/settings.ts';
 import { MAX_LAG, REPLICAS_TO_WRITE } from '../../redis/session/config/tuning.ts';
 import type { Complaint, Directive } from './directives.ts';
+import { moduleSettingsOf } from './modules.ts';
 
 type Directives = readonly (Directive | Complaint)[];
 
@@ -31,6 +33,8 @@ export function withEquivalents(directives: Directives): Directives {
   return [
     // Placed first, so that any explicit number of partitions overrides it.
     ...(isSo(cluster, 'yes') ? [inPlaceOf(cluster, 'partitions', PARTITIONS)] : []),
+    // Placed before the other lines, which override them.
+    ...directives.flatMap((one) => (typeof one === 'string' ? [] : moduleSettingsOf(one))),
     ...directives
       .filter((one) => typeof one === 'string' || !dropped.includes(one.name))
       .flatMap((one) =>
@@ -39,6 +43,7 @@ export function withEquivalents(directives: Directives): Directives {
           : [one, ...asCopies(one, option, least)],
       ),
     ...(isUnbound ? [inPlaceOf(bind, 'port', '0')] : []),
+    ...moreDatabases(cluster, last('cluster-databases'), last('databases')),
   ];
 }
 
@@ -53,6 +58,17 @@ function asCopies(directive: Directive, option: string, least: number): readonly
   const copies =
     Number(replicas) === 0 ? least : Math.min(Number(replicas) + 1, serverSettings.minCopies.max);
   return [{ ...directive, name: option, args: [Buffer.from(`${copies}`)] }];
+}
+
+/** `cluster-databases` only raises the number of databases: a lower one could hide keys that Piazza already has. */
+function moreDatabases(
+  ...[cluster, wanted, given]: readonly (Directive | undefined)[]
+): readonly Directive[] {
+  if (wanted === undefined || cluster?.args.join().toLowerCase() !== 'yes') return [];
+  const count = Number(wanted.args.join());
+  return count > Number(given?.args.join() ?? DATABASES_PRESET)
+    ? [inPlaceOf(wanted, 'databases', `${count}`)]
+    : [];
 }
 
 const inPlaceOf = ({ line = 'the command line' }: Directive, name: string, value: string): Directive => ({

@@ -4,6 +4,7 @@
  *     directives ─► `sorting.ts` ─► Piazza's options ─► `resolve.ts` ─┐
  *                               └─► the settings of Redis ────────────┴─► a setup, or all complaints
  */
+import { isLoopback } from '../../common/address.ts';
 import { resolve, type Sources } from '../../common/config/resolve.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
 import { serverSettings } from '../../common/config/server-settings.ts';
@@ -11,6 +12,7 @@ import type { TlsRules } from '../../common/config/tls-settings.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import type { Renames } from '../../redis/commands/command-names.ts';
 import type { Hash, Reading } from '../../redis/users/rules.ts';
+import { announcedOf, announcingComplaints, announcingWarnings } from './announcing.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 import { withEquivalents } from './equivalents.ts';
 import { pathNames, type RedisName, redisPresets, type RedisSettings } from './redis-settings.ts';
@@ -50,6 +52,8 @@ export interface Setup {
 
 export interface SetupDeps extends Pick<Sources, 'env' | 'exists' | 'file'> {
   readonly hash: Hash;
+  /** Whether this machine has the address. By default, only loopback addresses count. */
+  readonly isOwnAddress?: (host: string) => boolean;
   /** Resolves the parts into an absolute path, like `path.resolve`. */
   readonly pathOf: (...parts: readonly string[]) => string;
 }
@@ -69,13 +73,20 @@ export function setupOf(
   const redis = redisSettingsOf(sorted, (path) => deps.pathOf(workDir, path));
   const hasTls = redis['tls-port'] !== '0';
   const isPlainOff = port === 0 && (hasTls || redis.unixsocket !== '');
-  const moved = isPlainOff ? resolveWith({ port: redis['tls-port'] }) : given;
+  const { complaint, ...announced } = announcedOf(redis, given.config, deps.isOwnAddress ?? isLoopback);
+  if (complaint !== undefined) return { complaints: [...sorted.complaints, complaint] };
+  const implied = { ...announced, ...(isPlainOff && { port: redis['tls-port'] }) };
+  const moved = Object.keys(implied).length > 0 ? resolveWith(implied) : given;
   if (moved.kind === 'complaints') return moved;
 
   const hasAllChannels = redis['acl-pubsub-default'] === 'allchannels';
   const users = usersOf(sorted, given.config, { hash: deps.hash, hasAllChannels });
   const ofTls = { sorted, redis, config: given.config, env: deps.env };
-  const complaints = [...sorted.complaints, ...tlsComplaints(ofTls)];
+  const complaints = [
+    ...sorted.complaints,
+    ...tlsComplaints(ofTls),
+    ...announcingComplaints(redis, given.config),
+  ];
   if (typeof users === 'string') return { complaints: [...complaints, users] };
   const renames = renamesOf(sorted.renames);
   if (typeof renames === 'string') return { complaints: [...complaints, renames] };
@@ -90,7 +101,12 @@ export function setupOf(
     hasRequirepass: redis.requirepass !== '',
     logFile: redis.logfile || undefined,
   };
-  const warnings = [...given.warnings, ...warningsOf(redis, config), ...tlsWarnings(ofTls)];
+  const warnings = [
+    ...given.warnings,
+    ...warningsOf(redis, config),
+    ...tlsWarnings(ofTls),
+    ...announcingWarnings(redis, config),
+  ];
   const { passedOver, tuned } = sorted;
   const hasSaveLine = sorted.redis.has('save');
   return { config, redis, workDir, isPlainOff, hasSaveLine, passedOver, tuned, warnings };

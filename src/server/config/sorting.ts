@@ -16,7 +16,8 @@ import { namesOf, type Setting } from '../../common/config/setting.ts';
 import { zoneSetting } from '../../common/config/zone-setting.ts';
 import { isName } from '../../common/ids.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
-import { loadsBuiltInModule, passedOver, refused } from './other-directives.ts';
+import { builtInModuleOf } from './modules.ts';
+import { passedOver, refused } from './other-directives.ts';
 import type { Reader } from '../../redis/session/config/setting-values.ts';
 import { tunedReaderOf } from '../../redis/session/config/settings.ts';
 import { EVENTS, tuned } from '../../redis/session/config/tuning.ts';
@@ -47,6 +48,17 @@ const options: ReadonlyMap<string, Setting> = new Map(
 /** Valkey's names for log formats other than JSON. */
 const TEXT_FORMATS = ['legacy', 'logfmt'];
 
+/** The settings of valkey-search that RediSearch has too. */
+const VALKEY_NAMES: ReadonlyMap<string, string> = new Map([
+  ['search.default-timeout-ms', 'search-timeout'],
+  ['search.max-term-expansions', 'search-max-prefix-expansions'],
+]);
+
+const withRedisName = (directive: Directive): Directive => ({
+  ...directive,
+  name: VALKEY_NAMES.get(directive.name) ?? directive.name,
+});
+
 const known = [
   ...options.keys(),
   ...redisNames,
@@ -71,7 +83,7 @@ export function sort(directives: readonly (Directive | Complaint)[]): Sorted {
     complaints: [],
   };
   for (const directive of directives) {
-    const complaint = typeof directive === 'string' ? directive : take(sorted, directive);
+    const complaint = typeof directive === 'string' ? directive : take(sorted, withRedisName(directive));
     if (complaint !== undefined) sorted.complaints.push(complaint);
   }
   return sorted;
@@ -147,18 +159,19 @@ function takeSetting(sorted: Sorted, directive: Directive, name: RedisName): Com
 function takeTuned(sorted: Sorted, directive: Directive, read: Reader): Complaint | undefined {
   if (directive.args.length === 0 || hasComment(directive)) return wrongCount(directive);
   const value = valueOf(directive);
-  const found = read(Buffer.from(directive.name === EVENTS ? withoutClassesOfRedis8(sorted, value) : value));
+  const isEvents = directive.name === EVENTS;
+  const missing = isEvents ? MISSING_EVENTS.exec(value)?.[0] : undefined;
+  if (missing !== undefined)
+    return complaintAbout(directive, `not supported: Piazza sends no events of the class ${missing}`);
+  // The class `a` is that of arrays, which Piazza lacks, so no event is missed.
+  const found = read(Buffer.from(isEvents ? value.replaceAll('a', '') : value));
   if ('why' in found) return complaintAbout(directive, found.why);
   sorted.tuned.push([directive.name, found.value]);
   return undefined;
 }
 
-/** Removes the event classes of Redis 8. Piazza never sends these events, and logs that it ignores them. */
-const withoutClassesOfRedis8 = (sorted: Sorted, classes: string): string =>
-  classes.replaceAll(/[ocaSTIV]/g, (letter) => {
-    sorted.passedOver.set(`${EVENTS}:${letter}`, '');
-    return '';
-  });
+/** The classes of Redis 8 for overwritten keys, changed types, and the fields of hashes. */
+const MISSING_EVENTS = /[ocSTIV]/;
 
 /** Merges a `save` line with the earlier ones. Save points are cumulative, and `save ""` clears them. */
 function withEarlierPoints(sorted: Sorted, directive: Directive): Directive {
@@ -171,7 +184,8 @@ function takeOther(sorted: Sorted, directive: Directive): Complaint | undefined 
   const { name, args } = directive;
   const refusal = refused.get(name);
   if (refusal === undefined && !passedOver.has(name)) return unknown(directive);
-  const isHarmless = refusal?.harmless === valueOf(directive).toLowerCase() || loadsBuiltInModule(name, args);
+  const isHarmless =
+    refusal?.harmless?.includes(valueOf(directive).toLowerCase()) ?? builtInModuleOf(directive) !== undefined;
   if (refusal !== undefined && !isHarmless)
     return complaintAbout(directive, `not supported: ${refusal.instead}`);
   if (args.length === 0) return wrongCount(directive);
@@ -184,6 +198,8 @@ function takeOther(sorted: Sorted, directive: Directive): Complaint | undefined 
  * onto its own line, or may have a password attached to it.
  */
 function unknown({ name, line }: Directive): Complaint {
+  if (/^(search|json)[-.][a-z_-]+$/.test(name) && line !== undefined)
+    return `${line}: ${name}: not supported: Piazza does not have this setting`;
   const near = nearest(/^[\w-]*/.exec(name)?.[0] ?? '', known);
   const dashes = line === undefined ? '--' : '';
   const hint = near === undefined ? '' : `; did you mean ${dashes}${near}?`;

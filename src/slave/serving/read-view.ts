@@ -101,6 +101,10 @@ export class PartitionReadView implements ReadView {
     return this.#state.encodingLimits;
   }
 
+  get defaults(): ReadView['defaults'] {
+    return this.#state.defaults;
+  }
+
   get layouts(): LayoutCache {
     return (this.#state.layouts ??= new LayoutCache());
   }

@@ -96,10 +96,58 @@ describe('the setup of piazza-server', () => {
       expect(complaints('bind ""')).to.include('bind: needs a value');
     });
 
-    it('passes over classes of events that only Redis 8 has', () => {
-      const { tuned, passedOver } = setup('notify-keyspace-events KEAo');
-      expect(tuned).to.deep.equal([['notify-keyspace-events', 'AKE']]);
-      expect([...passedOver.keys()]).to.deep.equal(['notify-keyspace-events:o']);
+    it('refuses classes of events that only Redis 8 sends', () => {
+      expect(complaints('notify-keyspace-events KEAo')).to.include('no events of the class o');
+      expect(setup('notify-keyspace-events KEAa').tuned).to.deep.equal([['notify-keyspace-events', 'AKE']]);
+    });
+
+    it("takes a module's arguments as settings, which a line of their own overrules", () => {
+      const { tuned, passedOver } = setup('search-timeout 7', [
+        ...'--loadmodule redisearch.so NOGC minprefix 1 WORKERS 4 TIMEOUT 9 MAXSEARCHRESULTS -1'.split(' '),
+        ...'GC_POLICY FORK _NUMERIC_COMPRESS true ON_TIMEOUT FAIL'.split(' '),
+      ]);
+      expect(Object.fromEntries(tuned)).to.deep.equal({
+        'search-min-prefix': '1',
+        'search-timeout': '7',
+        'search-max-search-results': '2147483648',
+      });
+      expect([...passedOver.keys()]).to.include.members(['search-workers', 'search-_numeric-compress']);
+      expect(
+        setup('loadmodule libsearch.so --use-coordinator --reader-threads 8 --max-term-expansions 9').tuned,
+      ).to.deep.equal([['search-max-prefix-expansions', '9']]);
+    });
+
+    it('passes over the settings that only tune a module, or belong to commands that Piazza lacks', () => {
+      const lines = [
+        'search-workers 4',
+        'bf-error-rate 0.1',
+        'ts-retention-policy 0',
+        'hash-min-template-entries 4',
+        'search.writer-threads 2',
+        'json-auto-create-deep-paths no',
+        'locale-collate C',
+      ];
+      expect(setup(lines.join('\n')).passedOver.size).to.equal(lines.length);
+    });
+
+    it('announces what cluster-announce-… says, unless the machine has a name of its own', () => {
+      const lines =
+        'cluster-announce-ip 127.0.0.9\ncluster-announce-hostname a\ncluster-announce-port 6379\n';
+      const cluster = `${lines}cluster-enabled yes\n`;
+      expect(setup(lines).config.advertise).to.equal(undefined);
+      expect(setup(cluster).config.advertise).to.equal('127.0.0.9');
+      expect(complaints(`${cluster}cluster-preferred-endpoint-type hostname`)).to.match(
+        /^cluster-announce-hostname: .*add advertise a/,
+      );
+      expect(setup(`${cluster}advertise b`).warnings.join()).to.include('overrules cluster-announce-ip');
+      expect(complaints(`${cluster}port 7000`)).to.match(/^cluster-announce-port: not supported/);
+    });
+
+    it('has as many databases as cluster-databases asks for', () => {
+      const counts = [1, 64].map(
+        (count) => setup(`cluster-enabled yes\ncluster-databases ${count}`).config.databases,
+      );
+      expect(counts).to.deep.equal([setup('').config.databases, 64]);
     });
 
     it('takes rules about the modules of Redis 8', () => {
@@ -117,7 +165,7 @@ describe('the setup of piazza-server', () => {
         'redisjson.so.2.8',
         'rejson.Linux-x86_64.2.8.9.so',
       ])
-        expect([...setup(`loadmodule ${file}`).passedOver.keys()], file).to.deep.equal(['loadmodule']);
+        expect([...setup(`loadmodule ${file}`).passedOver.keys()], file).to.include('loadmodule');
       expect([...setup('', ['--loadmodule', 'rejson.so']).passedOver.keys()]).to.deep.equal(['loadmodule']);
       expect(complaints('loadmodule rejson.so\nloadmodule redisbloom.so')).to.match(
         /:2: loadmodule: not supported/,
@@ -177,6 +225,19 @@ describe('the setup of piazza-server', () => {
       ['loadmodule /rejson.so/redisbloom.so', /loadmodule: not supported/],
       ['loadmodule /geojson.so', /loadmodule: not supported/],
       ['loadmodule /m.so json.so', /loadmodule: not supported/],
+      ['loadmodule redisearch.so MINSTEMLEN 2', /loadmodule: search-min-stem-len: not supported/],
+      ['loadmodule redisearch.so EXTLOAD x.so', /loadmodule: search-ext-load: not supported/],
+      ['loadmodule redisearch.so UPGRADE_INDEX i', /loadmodule: search-upgrade-index: not supported/],
+      ['loadmodule redisearch.so DEFAULT_DIALECT 5', /search-default-dialect: .*between 1 and 4/],
+      ['loadmodule redisearch.so TIMEOUT', /loadmodule: its last option needs a value/],
+      ['loadmodule rejson.so json-auto-create-deep-paths yes', /deep-paths: not supported/],
+      ['json-auto-create-deep-paths yes', /json-auto-create-deep-paths: not supported/],
+      ['search-on-timeout return', /search-on-timeout: not supported/],
+      ['search-default-scorer BM25STD', /search-default-scorer: not supported/],
+      ['search.max-indexes 5', /search.max-indexes: not supported/],
+      ['locale-collate de_DE.UTF-8', /locale-collate: not supported/],
+      ['lua-enable-deprecated-api yes', /lua-enable-deprecated-api: not supported/],
+      ['stream-idmp-maxsize 10001', /between 1 and 10000/],
       ['rename-command nosuch x', /rename-command: No such command/],
       ['rename-command config|get x', /rename-command: No such command/],
       ['rename-command get SET', /rename-command: Target command name already exists/],

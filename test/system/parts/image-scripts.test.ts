@@ -127,6 +127,8 @@ describe('the entry point of the image', () => {
     variables = { REDIS_ARGS: '--requirepass pw --port 8' };
     for (const words of [[], ['redis-server'], ['redis-stack-server']])
       expect(setupOf(...words).redis.requirepass).to.equal('pw');
+    variables = { ...variables, REDISEARCH_ARGS: 'MINPREFIX 1 WORKERS 2' };
+    expect(setupOf().tuned).to.deep.equal([['search-min-prefix', '1']]);
     put('redis-stack.conf', 'requirepass filed\nport 7\ndaemonize yes\ndir /elsewhere\n');
     expect(configOf()).to.include({ port: 8, dir: at('data') });
     variables = { REDIS_DATA_DIR: at('other') };

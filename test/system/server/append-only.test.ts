@@ -98,6 +98,15 @@ describe('the append-only files of a Redis', () => {
     expect(readdirSync(folder)).to.have.members(['appendonly.aof.manifest', 'appendonly.aof.1.base.rdb']);
   });
 
+  it('stop the start at a JSON write along a path that only Redis would create', async () => {
+    servers = piazzaServers(1, ['--appendonly', 'yes']);
+    const [server] = servers as [PiazzaServer];
+    writeFileSync(join(server.dir, 'appendonly.aof'), logged('JSON.SET k $ {}', 'JSON.SET k $.a.b 5'));
+    await server.start().catch(() => undefined);
+    expect((await server.program.ended).status).to.equal(1);
+    expect(server.program.errors.join()).to.match(/json-auto-create-deep-paths.*BGREWRITEAOF/);
+  });
+
   it('are loaded for three machines from a single file, and from the start after a kill', async () => {
     servers = piazzaServers(3, ['--appendonly', 'yes']);
     const [other, loader, third] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];

@@ -1,6 +1,6 @@
 /**
  * FT.CONFIG. The settings are stored in a replicated record, so they are the same on every server and survive a
- * failover.
+ * failover. The record has only the options that differ from the server's `search-…` settings when they are set.
  */
 import { OK, Pairs, type Reply, Simple } from '../../../common/reply.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
@@ -8,42 +8,32 @@ import { argument } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
 import { commandIn, SETTINGS_KEY, store } from '../catalog.ts';
 import { searchError, unsupported } from '../errors.ts';
+import { DIALECT_MAX, FIXED_SEARCH_OPTIONS, SEARCH_OPTIONS, UNLIMITED } from '../options.ts';
 import { SEARCH_SETTINGS_PRESET, type SearchSettings } from '../settings.ts';
 import { type Call, type SearchCommand, wordAt } from './call.ts';
-import { CURSORS_MAX } from './cursors.ts';
 import { checkAccess } from './target.ts';
 
-const UNLIMITED = -1;
+const OPTIONS = new Map(SEARCH_OPTIONS.map((one) => [one.option, one]));
 
-const OPTIONS = new Map<string, { readonly setting: keyof SearchSettings; readonly min: number }>([
-  ['MINPREFIX', { setting: 'minPrefix', min: 1 }],
-  ['MAXSEARCHRESULTS', { setting: 'maxSearchResults', min: UNLIMITED }],
-  ['MAXAGGREGATERESULTS', { setting: 'maxAggregateResults', min: UNLIMITED }],
-  ['MAXEXPANSIONS', { setting: 'maxPrefixExpansions', min: 1 }],
-  ['MAXPREFIXEXPANSIONS', { setting: 'maxPrefixExpansions', min: 1 }],
-  ['TIMEOUT', { setting: 'timeoutMs', min: 0 }],
-  ['CURSOR_MAX_IDLE', { setting: 'cursorMaxIdleMs', min: 1 }],
-  ['DEFAULT_DIALECT', { setting: 'defaultDialect', min: 1 }],
-]);
+const FIXED = new Map(FIXED_SEARCH_OPTIONS.map(([option, , value]) => [option, value]));
 
-/** RediSearch options for which Piazza supports only one value. */
-const FIXED = new Map([
-  ['ON_TIMEOUT', 'fail'],
-  ['MINSTEMLEN', '4'],
-  ['MULTI_TEXT_SLOP', '100'],
-  ['INDEX_CURSOR_LIMIT', `${CURSORS_MAX}`],
-]);
-
-const DIALECT_MAX = 4;
+const defaultsOf = ({ defaults }: WriteSet): SearchSettings => defaults?.search ?? SEARCH_SETTINGS_PRESET;
 
 export function settingsOf(writeSet: WriteSet): SearchSettings {
   const record = writeSet.find(SETTINGS_KEY)?.value;
-  if (record === undefined) return SEARCH_SETTINGS_PRESET;
-  const words = commandIn(record);
-  let settings = SEARCH_SETTINGS_PRESET;
-  for (let at = 2; at < words.length; at += 2)
-    settings = changed(settings, String(words[at]), argument(words, at + 1));
-  return settings;
+  return record === undefined
+    ? defaultsOf(writeSet)
+    : { ...defaultsOf(writeSet), ...storedSettingsIn(record) };
+}
+
+export function storedSettingsIn(record: Buffer | undefined): Partial<SearchSettings> {
+  const words = record === undefined ? [] : commandIn(record);
+  const stored: Partial<Record<keyof SearchSettings, number>> = {};
+  for (let at = 2; at < words.length; at += 2) {
+    const [setting, value] = parsed(String(words[at]), argument(words, at + 1));
+    stored[setting] = value;
+  }
+  return stored;
 }
 
 export const ftConfig: SearchCommand = (call) => {
@@ -75,18 +65,18 @@ function set(call: Call, name: string): Reply {
   if (args.length < 4) throw searchError('Expected an argument, but none provided');
   if (fixed === wordAt(call, 3).toLowerCase()) return OK;
   if (fixed !== undefined) throw unsupported(`${name} other than ${fixed}`);
-  const settings = changed(settingsOf(writeSet), name, argument(args, 3));
-  const words = [...OPTIONS]
-    .filter(([, { setting }]) => settings[setting] !== SEARCH_SETTINGS_PRESET[setting])
-    .flatMap(([option, { setting }]) => [
-      option,
-      `${settings[setting] === Infinity ? UNLIMITED : settings[setting]}`,
-    ]);
+  const [changed, wanted] = parsed(name, argument(args, 3));
+  const stored = storedSettingsIn(writeSet.find(SETTINGS_KEY)?.value);
+  const own = wanted === defaultsOf(writeSet)[changed] ? undefined : wanted;
+  const words = SEARCH_OPTIONS.flatMap(({ option, setting }) => {
+    const value = setting === changed ? own : stored[setting];
+    return value === undefined ? [] : [option, `${value === Infinity ? UNLIMITED : value}`];
+  });
   store(writeSet, SETTINGS_KEY, words.length === 0 ? undefined : ['FT.CONFIG', 'SET', ...words]);
   return args.length > 4 ? new Simple('EXCESSARGS') : OK;
 }
 
-function changed(settings: SearchSettings, name: string, word: Buffer): SearchSettings {
+function parsed(name: string, word: Buffer): readonly [setting: keyof SearchSettings, value: number] {
   const option = OPTIONS.get(name);
   const value = integerOf(word);
   if (option === undefined) throw searchError('Invalid option');
@@ -95,5 +85,5 @@ function changed(settings: SearchSettings, name: string, word: Buffer): SearchSe
     throw searchError('Value is outside acceptable bounds');
   if (option.setting === 'defaultDialect' && value > DIALECT_MAX)
     throw searchError(`Default dialect version cannot be higher than ${DIALECT_MAX}`);
-  return { ...settings, [option.setting]: value === UNLIMITED ? Infinity : Number(value) };
+  return [option.setting, value === UNLIMITED ? Infinity : Number(value)];
 }

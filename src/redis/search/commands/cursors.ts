@@ -11,9 +11,8 @@ import type { Aggregated } from '../aggregation/aggregate.ts';
 import type { Definition } from '../definition/definition.ts';
 import { searchError } from '../errors.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
+import { CURSORS_MAX } from '../options.ts';
 import type { Work } from '../work.ts';
-
-export const CURSORS_MAX = 128;
 
 /** The number of recent reads whose page offsets a cursor remembers. */
 const READS_KEPT = 64;

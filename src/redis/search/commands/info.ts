@@ -12,7 +12,7 @@ import type { Snapshot } from '../index/snapshot.ts';
 import type { Work } from '../work.ts';
 import type { Call, SearchCommand } from './call.ts';
 import { settingsOf } from './config.ts';
-import { CURSORS_MAX } from './cursors.ts';
+import { CURSORS_MAX } from '../options.ts';
 import { noteUse } from './queries.ts';
 import { jobOf, momentOf } from './querying.ts';
 import { runJob } from './running.ts';

@@ -2,6 +2,8 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, Pairs, type Reply, Simple } from '../../../common/reply.ts';
 import { DATABASES_PRESET } from '../../commands/database.ts';
+import { checkCommand } from '../../commands/check.ts';
+import { textOf } from '../../commands/errors.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import { DEFAULT_USER } from '../../users/user.ts';
 import { resetCounts } from '../info/whole-info.ts';
@@ -9,6 +11,7 @@ import type { SessionCommand, SessionDeps } from '../session.ts';
 import type { Queued } from '../transactions/transaction.ts';
 import { REQUIREPASS } from './known-passwords.ts';
 import { type Named, noFile } from './rewrites.ts';
+import { ftConfigSetOf, overrulingValueOf } from './search-settings.ts';
 import type { Settings } from './settings.ts';
 
 export const config: SessionCommand = ([, word = EMPTY, ...more], _, deps) => {
@@ -17,7 +20,7 @@ export const config: SessionCommand = ([, word = EMPTY, ...more], _, deps) => {
     const found = settings.matching(more.map((pattern) => pattern.toString('latin1')));
     return new Pairs(found.map((one) => [one[0], valueOf(one, deps)] as const));
   }
-  if (isWord(word, 'set')) return settings.set(more);
+  if (isWord(word, 'set')) return overruledIn(more, settings).length > 0 ? overruled : settings.set(more);
   // If there is a configuration file, `../config-rewrite.ts` has already handled REWRITE.
   if (isWord(word, 'rewrite')) return noFile;
   if (!isWord(word, 'resetstat')) return help;
@@ -27,6 +30,8 @@ export const config: SessionCommand = ([, word = EMPTY, ...more], _, deps) => {
 
 function valueOf([name, value]: Named, { settings, accounts, databases }: SessionDeps): Buffer {
   if (name === REQUIREPASS) return Buffer.from(settings.passwords.inForceFor(accounts), 'latin1');
+  const overruling = overrulingValueOf(name, settings.storedSearch);
+  if (overruling !== undefined) return Buffer.from(overruling);
   // Valkey omits the flag `n` when it shows `A`, even though `n` is in effect.
   if (name === 'notify-keyspace-events') return Buffer.from(value.replace(/^An/, 'A'));
   return Buffer.from(name === 'databases' ? `${Math.max(1, databases ?? DATABASES_PRESET)}` : value);
@@ -50,6 +55,33 @@ export function passwordChangeIn(
   settings.notePassword(password.toString('latin1'));
   const rule = password.length === 0 ? Buffer.from('nopass') : Buffer.concat([Buffer.from('>'), password]);
   return [...['ACL', 'SETUSER', DEFAULT_USER, 'resetpass'].map((text) => Buffer.from(text)), rule];
+}
+
+const overruled = new Failure(
+  'ERR CONFIG SET failed - a search setting that FT.CONFIG SET has changed must be set alone, outside a transaction',
+);
+
+/** The names among `name value …` that a value from FT.CONFIG SET overrules. */
+const overruledIn = (words: readonly Buffer[], { storedSearch }: Settings): readonly string[] =>
+  words
+    .filter((word, at) => at % 2 === 0 && isWord(word.subarray(0, 'search-'.length), 'search-'))
+    .map((word) => textOf(word).toLowerCase())
+    .filter((name) => overrulingValueOf(name, storedSearch) !== undefined);
+
+/**
+ * Handles a `CONFIG SET` of a setting that FT.CONFIG SET has overruled: applies it, and returns the FT.CONFIG SET that
+ * replaces the stored value, or an error. Returns undefined for any other command.
+ */
+export function searchChangeIn({ spec, args }: Queued, settings: Settings): Queued | Failure | undefined {
+  if (spec.name !== 'config' || !isWord(args[1] ?? EMPTY, 'set')) return undefined;
+  const words = args.slice(2);
+  const [name] = overruledIn(words, settings);
+  if (name === undefined) return undefined;
+  const reply = words.length > 2 ? overruled : settings.set(words);
+  if (reply instanceof Failure) return reply;
+  const change = ftConfigSetOf(name, settings.shownOf(name));
+  const checked = checkCommand(change);
+  return checked instanceof Failure ? checked : { spec: checked.spec, args: change };
 }
 
 const help: Reply = [

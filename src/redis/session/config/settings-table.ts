@@ -5,6 +5,7 @@
  */
 import { INT_MAX, integer, oneOf, type Reader, savePoints, size, yesOrNo } from './setting-values.ts';
 import { CLIENTS_MAX, STRING_BYTES_MAX } from '../../commands/limits.ts';
+import { FIXED_SEARCH_OPTIONS } from '../../search/options.ts';
 import { POLICIES } from '../../../common/maxmemory.ts';
 
 /** A setting that accepts any valid value. `preset` is the default of Redis 7.0, or the value that describes Piazza. */
@@ -101,6 +102,7 @@ export const idle: readonly Idle[] = [
   ['max-new-connections-per-cycle', '10', duration],
   ['max-new-tls-connections-per-cycle', '1', duration],
   ['prefetch-batch-max-size', '16', integer(0, 128)],
+  ['search-workers', '0', int],
 ];
 
 /** Settings that take effect in the logger (`loglevel.ts`) or the client sockets. All valid values are accepted. */
@@ -141,6 +143,12 @@ export const fixed: readonly Fixed[] = [
   ['proto-max-bulk-len', `${STRING_BYTES_MAX}`, size(1 << 20), 'only piazza-server can change it'],
   ['min-replicas-to-write', '0', int, 'start the coordination server with --min-replicas instead'],
   ['cluster-require-full-coverage', 'no', yesOrNo, 'keys are served whenever their own partition can be'],
+  ...FIXED_SEARCH_OPTIONS.map(([, name, value]): Fixed => [
+    name,
+    value,
+    value === 'fail' ? oneOf('fail', 'return') : int,
+    `Piazza supports only ${value}`,
+  ]),
 ];
 
 /** Settings that are fixed at startup, as in Redis. Only Valkey lets the zone change at run time. */

@@ -14,6 +14,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { type Maxmemory, type MaxmemoryChange, NO_MAXMEMORY, POLICIES } from '../../../common/maxmemory.ts';
 import { namesWith, type Setting, SETTINGS } from './all-settings.ts';
+import type { SearchSettings } from '../../search/settings.ts';
 import { KnownPasswords, REQUIREPASS } from './known-passwords.ts';
 import { type Named, Rewrites } from './rewrites.ts';
 import type { ParsedValue, Reader } from './setting-values.ts';
@@ -70,6 +71,8 @@ export class Settings {
   /** Asks the leader to change `maxmemory`; `then` gets the refusal, if any. Undefined where no leader can be asked. */
   changeMaxmemory:
     ((change: MaxmemoryChange, by: string, then: (refusal: string | undefined) => void) => void) | undefined;
+  /** What FT.CONFIG SET has stored, as far as this server has a replica of it. */
+  storedSearch: () => Partial<SearchSettings> = () => ({});
   /** This server's defaults, which apply unless a value is given or set. */
   readonly #facts: Map<string, string>;
   #live: TakenOver['live'] | undefined;

@@ -11,6 +11,9 @@ import {
   type EncodingLimits,
   type ListpackLimits,
 } from '../../keyspace/encoding-limits.ts';
+import type { Defaults } from '../../keyspace/conditions.ts';
+import { FIRST_SETTINGS, MESSAGES_MAX, SECONDS_MAX } from '../../types/stream/producer-layout.ts';
+import { searchRows, searchSettingsOf } from './search-settings.ts';
 import type { ClientLimits, SizeLog } from '../../protocol/client-limits.ts';
 
 /** The setting that selects which keyspace notifications are sent. */
@@ -54,6 +57,9 @@ export const tuned: readonly (readonly [name: string, preset: string, read: Read
   ['list-max-listpack-size', `${ENCODING_LIMITS_PRESET.listSize}`, integer(-INT_MAX - 1, INT_MAX)],
   ['stream-node-max-bytes', `${ENCODING_LIMITS_PRESET.streamNode.bytes}`, size()],
   ['stream-node-max-entries', `${ENCODING_LIMITS_PRESET.streamNode.entries}`, integer()],
+  ['stream-idmp-duration', `${FIRST_SETTINGS.seconds}`, integer(1, SECONDS_MAX)],
+  ['stream-idmp-maxsize', `${FIRST_SETTINGS.messagesMax}`, integer(1, MESSAGES_MAX)],
+  ...searchRows,
   ['hll-sparse-max-bytes', `${ENCODING_LIMITS_PRESET.sparseBytes}`, size()],
   ['tracking-table-max-keys', `${TRACKED_MAX}`, integer()],
   // Valkey defaults to `strict`. We do not, because nearly every Redis release raises the RDB version without changing
@@ -73,6 +79,7 @@ export interface Tuning {
   readonly percentiles: readonly number[] | undefined;
   readonly clients: ClientLimits;
   readonly encodingLimits: EncodingLimits;
+  readonly defaults: Defaults;
   /** How many keys are tracked for client-side caches. */
   readonly trackedMax: number;
   /**
@@ -135,6 +142,10 @@ export function tuningOf(valueOf: (name: string) => string, isSet: IsSet): Tunin
       inputBytesMax: numberOf('client-query-buffer-limit'),
       bytesMax: Math.max(CLIENTS_BYTES_MIN, numberOf('maxmemory-clients') * unit || Infinity),
       ...outputLimitsIn(valueOf(OUTPUT_LIMITS)),
+    },
+    defaults: {
+      producers: { seconds: numberOf('stream-idmp-duration'), messagesMax: numberOf('stream-idmp-maxsize') },
+      search: searchSettingsOf(numberOf),
     },
     encodingLimits: {
       hash: listpackOf('hash'),

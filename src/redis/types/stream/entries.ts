@@ -29,7 +29,7 @@ import {
   parseStart,
 } from './id.ts';
 import { encodeFields } from './layout.ts';
-import { create, streamAt } from './opening.ts';
+import { createWithDefaults, streamAt } from './opening.ts';
 import { checkProducers, type Idempotence, messageNameOf, takeIdempotence } from './producer-commands.ts';
 import type { Stream } from './stream.ts';
 import { checkTrimming, noTrimming, takeTrimming, trim, type Trimming } from './trimming.ts';
@@ -113,7 +113,7 @@ const ADDED_AND_TRIMMED = ['xadd', 'xtrim'];
 function add(stream: Stream, { name, wanted, fields, trimming }: Addition, writeSet: WriteSet): Id | Failure {
   const id = newId(wanted, stream.lastId, writeSet);
   if (id instanceof Failure) return id;
-  create(stream, writeSet);
+  createWithDefaults(stream, writeSet);
   stream.add(id, encodeFields(fields));
   if (trim(stream, trimming, writeSet.encodingLimits.streamNode) > 0) writeSet.tell(name, ADDED_AND_TRIMMED);
   return id;

@@ -11,7 +11,7 @@ import { badSubcommand, checkName, noGroup } from './answers.ts';
 import { Group } from './group.ts';
 import { isSign, parseBound, parseId } from './id.ts';
 import { NEVER_ACTIVE, UNKNOWN } from './layout.ts';
-import { create, nowOf, streamAt } from './opening.ts';
+import { createWithDefaults, nowOf, streamAt } from './opening.ts';
 import type { Stream } from './stream.ts';
 
 type Args = readonly Buffer[];
@@ -62,7 +62,7 @@ const createGroup: Write = (args, writeSet) => {
   // Creating a group does not count as a write for WATCH and client-side caches, but creating the stream does.
   if (!stream.exists)
     for (const event of ['new', 'xgroup-create']) writeSet.tell(key(argument(args, 2)), [event]);
-  create(stream, writeSet);
+  createWithDefaults(stream, writeSet);
   new Group(stream.rows, name).setPosition({ lastId, entriesRead: options.entriesRead });
   return OK;
 };

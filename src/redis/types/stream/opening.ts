@@ -6,6 +6,7 @@ import { tooEarly } from '../../keyspace/refusal.ts';
 import type { Time } from '../../keyspace/time.ts';
 import type { Group } from './group.ts';
 import { FIRST_HEAD, NEVER_ACTIVE } from './layout.ts';
+import { FIRST_SETTINGS } from './producer-layout.ts';
 import { Stream } from './stream.ts';
 
 /** Opens the stream whose key is argument `index`. The stream need not exist. */
@@ -17,6 +18,16 @@ export function create(stream: Stream, writeSet: WriteSet): void {
   if (stream.exists) return;
   if (!writeSet.supports('streams')) throw tooEarly('stream');
   stream.setHead(FIRST_HEAD);
+}
+
+/** Like `create`, for a stream that is no copy of another. As in Redis, it keeps the server's `stream-idmp-…` settings. */
+export function createWithDefaults(stream: Stream, writeSet: WriteSet): void {
+  if (stream.exists) return;
+  create(stream, writeSet);
+  const { seconds, messagesMax } = writeSet.defaults?.producers ?? FIRST_SETTINGS;
+  const isPreset = seconds === FIRST_SETTINGS.seconds && messagesMax === FIRST_SETTINGS.messagesMax;
+  if (!isPreset && writeSet.supports('idempotent-producers'))
+    stream.producers.setSettings({ ...FIRST_SETTINGS, seconds, messagesMax });
 }
 
 /**

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 
 import { helpOf, settingsFileOf } from '../../../common/config/io/command-line.ts';
 import { CONFIG_OPTION } from '../../../common/config/schema.ts';
+import { isOwnAddress } from '../../../common/io/names.ts';
 import { packageVersion } from '../../../common/io/version.ts';
 import { wrongWords } from '../../../common/io/wrong-words.ts';
 import { REDIS_VERSION } from '../../../common/redis-version.ts';
@@ -62,7 +63,7 @@ export function readServerCommandLine(argv: readonly string[], env: Env): Outcom
   const files = new ConfigFiles();
   if (file !== undefined) files.addFile(file);
   const input = readsInput ? addInput(files) : undefined;
-  const deps = { env, exists: existsSync, hash: passwords.hash, pathOf: resolve, ...found };
+  const deps = { env, exists: existsSync, hash: passwords.hash, pathOf: resolve, isOwnAddress, ...found };
   const withFlags = (all: ConfigFiles): ReturnType<typeof setupOf> => {
     all.add(flags.filter((flag) => typeof flag === 'string' || flag.name !== CONFIG_OPTION));
     return setupOf(all.directives, deps);
