@@ -17,10 +17,13 @@ import type { EncodingLimits } from './encoding-limits.ts';
 import type { Effect } from './entry.ts';
 import { ONLY_SHORT_KEYS, ONLY_STRINGS, TOO_LARGE, TOO_LARGE_YET } from './refusal.ts';
 
-/** The server's settings that hold where the data has none of its own. */
-export interface Defaults {
+/** Settings of the server that only a few commands read. */
+export interface Configured {
+  /** Valkey's `rdb-version-check`: whether RESTORE refuses a later format even if it knows the type. */
+  readonly isRdbVersionStrict: boolean;
   /** `stream-idmp-duration` and `stream-idmp-maxsize`, which a stream gets when it is created. */
   readonly producers: { readonly seconds: number; readonly messagesMax: number };
+  /** The `search-…` settings, which FT.CONFIG SET overrules. */
   readonly search: SearchSettings;
 }
 
@@ -48,11 +51,9 @@ export interface Conditions {
   /** Redis' `proto-max-bulk-len`. */
   readonly stringBytesMax?: number | undefined;
   readonly encodingLimits?: EncodingLimits | undefined;
-  readonly defaults?: Defaults | undefined;
+  readonly configured?: Configured | undefined;
   /** The server's cache of the layouts of large JSON documents. Without it, each command reads the whole document. */
   readonly layouts?: LayoutCache | undefined;
-  /** Valkey's `rdb-version-check`: whether RESTORE refuses a later format even if it knows the type. */
-  readonly isRdbVersionStrict?: boolean | undefined;
   /** Whether anything listens for changes to keys. The default is true. */
   readonly wantsChanges?: boolean | undefined;
   readonly isFromSource?: boolean | undefined;

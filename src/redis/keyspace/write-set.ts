@@ -199,12 +199,8 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.encodingLimits ?? ENCODING_LIMITS_PRESET;
   }
 
-  get defaults(): ReadView['defaults'] {
-    return this.#readView.defaults;
-  }
-
-  get isRdbVersionStrict(): boolean | undefined {
-    return this.#readView.isRdbVersionStrict;
+  get configured(): ReadView['configured'] {
+    return this.#readView.configured;
   }
 
   get layouts(): ReadView['layouts'] {

@@ -40,7 +40,7 @@ import { dispatcherSections } from './info/dispatcher-sections.ts';
 import type { OtherReports } from './info/other-reports.ts';
 import { awaitsEarlierCommands } from './info/reporting-commands.ts';
 import { ScriptCalls } from './script-calls.ts';
-import { passwordChangeIn, searchChangeIn } from './config/config-command.ts';
+import { changeBehindConfig } from './config/config-command.ts';
 import { answerRewrite } from './config-rewrite.ts';
 import { passOnMaxmemoryChange } from './maxmemory-change.ts';
 import { AclGuard } from './acl-guard.ts';
@@ -452,10 +452,9 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     if (answerAboutScript(client.connection, { spec, args }, this)) return;
     if (takeOverBy(client.connection, { spec, args }, this.#options)) return;
     if (isUsersChange(spec, args)) return this.#role.onUsersChange(client, args);
-    if (this.#changesSearch(client, { spec, args })) return;
-    const passwordChange = passwordChangeIn({ spec, args }, this.settings);
-    if (passwordChange instanceof Failure) return client.connection.reply(passwordChange);
-    if (passwordChange !== undefined) return this.#role.onUsersChange(client, passwordChange);
+    const change = changeBehindConfig({ spec, args }, this.settings);
+    if (change instanceof Failure) return client.connection.reply(change);
+    if (change !== undefined) return this.#answer(client, change.spec, requestOf(change.args));
     if (this.#role.onLibrariesChange !== undefined && isLibrariesChange(spec, args))
       return this.#role.onLibrariesChange(client, args);
     if (this.#takesSlowConfig(client, { spec, args })) return;
@@ -464,14 +463,6 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     const reply = here();
     if (isShared(spec, args)) this.subscribers.confirm(client.connection);
     client.connection.reply(reply);
-  }
-
-  /** Handles a CONFIG SET that must replace a value of FT.CONFIG SET. Returns false for any other command. */
-  #changesSearch(client: C, command: Queued): boolean {
-    const change = searchChangeIn(command, this.settings);
-    if (change instanceof Failure) client.connection.reply(change);
-    else if (change !== undefined) this.#run(client, change.spec, requestOf(change.args));
-    return change !== undefined;
   }
 
   /** Handles a CONFIG that must wait for the leader or for a disk. Returns false for any other command. */

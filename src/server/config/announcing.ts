@@ -1,4 +1,5 @@
 /** The `cluster-announce-…` directives, which say where cluster clients reach a node. They need `cluster-enabled yes`. */
+import { isLoopback } from '../../common/address.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
 import type { Complaint } from './directives.ts';
 import type { RedisSettings } from './redis-settings.ts';
@@ -23,20 +24,20 @@ function hostNameIn(redis: RedisSettings): HostName | undefined {
  */
 export function announcedOf(
   redis: RedisSettings,
-  { servers, advertise }: ServerConfig,
-  isOwnAddress: (host: string) => boolean,
-): { readonly advertise?: string; readonly complaint?: Complaint } {
+  { servers, advertise, port }: ServerConfig,
+  isOwnAddress: (host: string) => boolean = isLoopback,
+): { readonly advertise?: string; readonly complaints: readonly Complaint[] } {
   const name = hostNameIn(redis);
-  if (name === undefined || servers.length > 0 || advertise !== undefined) return {};
+  const complaints = portComplaints(redis, port);
+  if (name === undefined || servers.length > 0 || advertise !== undefined) return { complaints };
   const host = redis[name];
-  if (isOwnAddress(host)) return { advertise: host };
-  return {
-    complaint: `${name}: ${host} is no address of this machine: add advertise ${host} if the server can reach all its own ports there, or remove the line`,
-  };
+  if (isOwnAddress(host)) return { advertise: host, complaints };
+  const remedy = `add advertise ${host} if the server can reach all its own ports there, or remove the line`;
+  return { complaints: [...complaints, `${name}: ${host} is no address of this machine: ${remedy}`] };
 }
 
 /** Piazza announces the ports at which it listens. */
-export function announcingComplaints(redis: RedisSettings, { port }: ServerConfig): readonly Complaint[] {
+function portComplaints(redis: RedisSettings, port: number): readonly Complaint[] {
   if (redis['cluster-enabled'] !== 'yes') return [];
   const names = [
     'cluster-announce-port',

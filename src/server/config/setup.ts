@@ -4,7 +4,6 @@
  *     directives ─► `sorting.ts` ─► Piazza's options ─► `resolve.ts` ─┐
  *                               └─► the settings of Redis ────────────┴─► a setup, or all complaints
  */
-import { isLoopback } from '../../common/address.ts';
 import { resolve, type Sources } from '../../common/config/resolve.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
 import { serverSettings } from '../../common/config/server-settings.ts';
@@ -12,7 +11,7 @@ import type { TlsRules } from '../../common/config/tls-settings.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import type { Renames } from '../../redis/commands/command-names.ts';
 import type { Hash, Reading } from '../../redis/users/rules.ts';
-import { announcedOf, announcingComplaints, announcingWarnings } from './announcing.ts';
+import { announcedOf, announcingWarnings } from './announcing.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 import { withEquivalents } from './equivalents.ts';
 import { pathNames, type RedisName, redisPresets, type RedisSettings } from './redis-settings.ts';
@@ -73,20 +72,14 @@ export function setupOf(
   const redis = redisSettingsOf(sorted, (path) => deps.pathOf(workDir, path));
   const hasTls = redis['tls-port'] !== '0';
   const isPlainOff = port === 0 && (hasTls || redis.unixsocket !== '');
-  const { complaint, ...announced } = announcedOf(redis, given.config, deps.isOwnAddress ?? isLoopback);
-  if (complaint !== undefined) return { complaints: [...sorted.complaints, complaint] };
-  const implied = { ...announced, ...(isPlainOff && { port: redis['tls-port'] }) };
-  const moved = Object.keys(implied).length > 0 ? resolveWith(implied) : given;
+  const { complaints: unannounced, ...announced } = announcedOf(redis, given.config, deps.isOwnAddress);
+  const moved = resolveWith({ ...announced, ...(isPlainOff && { port: redis['tls-port'] }) });
   if (moved.kind === 'complaints') return moved;
 
   const hasAllChannels = redis['acl-pubsub-default'] === 'allchannels';
   const users = usersOf(sorted, given.config, { hash: deps.hash, hasAllChannels });
   const ofTls = { sorted, redis, config: given.config, env: deps.env };
-  const complaints = [
-    ...sorted.complaints,
-    ...tlsComplaints(ofTls),
-    ...announcingComplaints(redis, given.config),
-  ];
+  const complaints = [...sorted.complaints, ...tlsComplaints(ofTls), ...unannounced];
   if (typeof users === 'string') return { complaints: [...complaints, users] };
   const renames = renamesOf(sorted.renames);
   if (typeof renames === 'string') return { complaints: [...complaints, renames] };

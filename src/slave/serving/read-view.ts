@@ -101,16 +101,12 @@ export class PartitionReadView implements ReadView {
     return this.#state.encodingLimits;
   }
 
-  get defaults(): ReadView['defaults'] {
-    return this.#state.defaults;
+  get configured(): ReadView['configured'] {
+    return this.#state.configured;
   }
 
   get layouts(): LayoutCache {
     return (this.#state.layouts ??= new LayoutCache());
-  }
-
-  get isRdbVersionStrict(): boolean | undefined {
-    return this.#state.host.isRdbVersionStrict;
   }
 
   get recordBytes(): number {

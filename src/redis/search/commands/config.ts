@@ -17,7 +17,7 @@ const OPTIONS = new Map(SEARCH_OPTIONS.map((one) => [one.option, one]));
 
 const FIXED = new Map(FIXED_SEARCH_OPTIONS.map(([option, , value]) => [option, value]));
 
-const defaultsOf = ({ defaults }: WriteSet): SearchSettings => defaults?.search ?? SEARCH_SETTINGS_PRESET;
+const defaultsOf = ({ configured }: WriteSet): SearchSettings => configured?.search ?? SEARCH_SETTINGS_PRESET;
 
 export function settingsOf(writeSet: WriteSet): SearchSettings {
   const record = writeSet.find(SETTINGS_KEY)?.value;

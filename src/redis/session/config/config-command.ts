@@ -37,16 +37,24 @@ function valueOf([name, value]: Named, { settings, accounts, databases }: Sessio
   return Buffer.from(name === 'databases' ? `${Math.max(1, databases ?? DATABASES_PRESET)}` : value);
 }
 
+type Change = readonly Buffer[] | Failure | undefined;
+
 /**
- * Handles a `CONFIG SET` that includes `requirepass`: applies the other settings, and returns the `ACL SETUSER` command
- * that changes the password, or an error. Returns undefined for any other command.
+ * Handles a `CONFIG SET` of something that the cluster stores: returns the command that changes it, or an error. Returns
+ * undefined for any other command.
  */
-export function passwordChangeIn(
-  { spec, args }: Queued,
-  settings: Settings,
-): readonly Buffer[] | Failure | undefined {
-  if (spec.name !== 'config' || !settings.takesPassword || !isWord(args[1] ?? EMPTY, 'set')) return undefined;
+export function changeBehindConfig({ spec, args }: Queued, settings: Settings): Queued | Failure | undefined {
+  if (spec.name !== 'config' || !isWord(args[1] ?? EMPTY, 'set')) return undefined;
   const words = args.slice(2);
+  const change = searchChangeIn(words, settings) ?? passwordChangeIn(words, settings);
+  if (change === undefined || change instanceof Failure) return change;
+  const checked = checkCommand(change);
+  return checked instanceof Failure ? checked : { spec: checked.spec, args: change };
+}
+
+/** If `requirepass` is among the settings, applies the others, and returns the `ACL SETUSER` that changes the password. */
+function passwordChangeIn(words: readonly Buffer[], settings: Settings): Change {
+  if (!settings.takesPassword) return undefined;
   const at = words.findIndex((word, place) => place % 2 === 0 && isWord(word, REQUIREPASS));
   const password = at < 0 ? undefined : words[at + 1];
   if (password === undefined) return undefined;
@@ -68,20 +76,12 @@ const overruledIn = (words: readonly Buffer[], { storedSearch }: Settings): read
     .map((word) => textOf(word).toLowerCase())
     .filter((name) => overrulingValueOf(name, storedSearch) !== undefined);
 
-/**
- * Handles a `CONFIG SET` of a setting that FT.CONFIG SET has overruled: applies it, and returns the FT.CONFIG SET that
- * replaces the stored value, or an error. Returns undefined for any other command.
- */
-export function searchChangeIn({ spec, args }: Queued, settings: Settings): Queued | Failure | undefined {
-  if (spec.name !== 'config' || !isWord(args[1] ?? EMPTY, 'set')) return undefined;
-  const words = args.slice(2);
+/** If FT.CONFIG SET has overruled the setting, applies it, and returns the FT.CONFIG SET that replaces the stored value. */
+function searchChangeIn(words: readonly Buffer[], settings: Settings): Change {
   const [name] = overruledIn(words, settings);
   if (name === undefined) return undefined;
   const reply = words.length > 2 ? overruled : settings.set(words);
-  if (reply instanceof Failure) return reply;
-  const change = ftConfigSetOf(name, settings.shownOf(name));
-  const checked = checkCommand(change);
-  return checked instanceof Failure ? checked : { spec: checked.spec, args: change };
+  return reply instanceof Failure ? reply : ftConfigSetOf(name, settings.shownOf(name));
 }
 
 const help: Reply = [

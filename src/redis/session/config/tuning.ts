@@ -11,7 +11,7 @@ import {
   type EncodingLimits,
   type ListpackLimits,
 } from '../../keyspace/encoding-limits.ts';
-import type { Defaults } from '../../keyspace/conditions.ts';
+import type { Configured } from '../../keyspace/conditions.ts';
 import { FIRST_SETTINGS, MESSAGES_MAX, SECONDS_MAX } from '../../types/stream/producer-layout.ts';
 import { searchRows, searchSettingsOf } from './search-settings.ts';
 import type { ClientLimits, SizeLog } from '../../protocol/client-limits.ts';
@@ -79,7 +79,7 @@ export interface Tuning {
   readonly percentiles: readonly number[] | undefined;
   readonly clients: ClientLimits;
   readonly encodingLimits: EncodingLimits;
-  readonly defaults: Defaults;
+  readonly configured: Configured;
   /** How many keys are tracked for client-side caches. */
   readonly trackedMax: number;
   /**
@@ -87,7 +87,6 @@ export interface Tuning {
    * `minCopies` applies.
    */
   readonly replicasToWrite: number | undefined;
-  readonly isRdbVersionStrict: boolean;
 }
 
 /** The lowest effective `maxmemory-clients`, as in Redis. */
@@ -133,7 +132,6 @@ export function tuningOf(valueOf: (name: string) => string, isSet: IsSet): Tunin
     busyThresholdMs: numberOf('busy-reply-threshold'),
     trackedMax: numberOf('tracking-table-max-keys') || Infinity,
     replicasToWrite: replicasToWriteOf(numberOf, isSet),
-    isRdbVersionStrict: valueOf('rdb-version-check') === 'strict',
     percentiles: valueOf('latency-tracking') === 'yes' ? shown : undefined,
     clients: {
       slowMs: Math.min(slowMs, spikeMs),
@@ -143,7 +141,8 @@ export function tuningOf(valueOf: (name: string) => string, isSet: IsSet): Tunin
       bytesMax: Math.max(CLIENTS_BYTES_MIN, numberOf('maxmemory-clients') * unit || Infinity),
       ...outputLimitsIn(valueOf(OUTPUT_LIMITS)),
     },
-    defaults: {
+    configured: {
+      isRdbVersionStrict: valueOf('rdb-version-check') === 'strict',
       producers: { seconds: numberOf('stream-idmp-duration'), messagesMax: numberOf('stream-idmp-maxsize') },
       search: searchSettingsOf(numberOf),
     },

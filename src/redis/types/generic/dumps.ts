@@ -156,8 +156,7 @@ function optionsOf(words: readonly Buffer[]): Options | Failure {
 /** Decodes the value in a payload. Every payload that DUMP can produce is accepted. */
 function restored(payload: Buffer, writeSet: WriteSet): Value | Failure {
   if (!isIntact(payload)) return badPayload;
-  if (writeSet.isRdbVersionStrict === true && !writeSet.isFromSource && isLater(formatOfPayload(payload)))
-    return badPayload;
+  if (refusesLaterFormats(writeSet) && isLater(formatOfPayload(payload))) return badPayload;
   const takesLarge = writeSet.supports('large-values');
   const found = takesLarge
     ? valueIn(payload, wholeBytesMax(), {
@@ -184,3 +183,6 @@ export const dumps: readonly Row[] = [
     event: 'restore',
   }),
 ];
+
+const refusesLaterFormats = ({ configured, isFromSource }: WriteSet): boolean =>
+  configured?.isRdbVersionStrict === true && !isFromSource;

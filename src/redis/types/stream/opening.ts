@@ -24,7 +24,7 @@ export function create(stream: Stream, writeSet: WriteSet): void {
 export function createWithDefaults(stream: Stream, writeSet: WriteSet): void {
   if (stream.exists) return;
   create(stream, writeSet);
-  const { seconds, messagesMax } = writeSet.defaults?.producers ?? FIRST_SETTINGS;
+  const { seconds, messagesMax } = writeSet.configured?.producers ?? FIRST_SETTINGS;
   const isPreset = seconds === FIRST_SETTINGS.seconds && messagesMax === FIRST_SETTINGS.messagesMax;
   if (!isPreset && writeSet.supports('idempotent-producers'))
     stream.producers.setSettings({ ...FIRST_SETTINGS, seconds, messagesMax });
