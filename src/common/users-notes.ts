@@ -1,11 +1,17 @@
 /** How a server keeps track of the ACL users that it writes into its own config file (S4). */
 import type { DeclaredUsers, WrittenUsers } from './message/servers.ts';
 
+/** How many files a server remembers. If it reads more while no leader hears it, it counts as joining anew. */
+export const REVISIONS_MAX = 64;
+
 export interface UsersNote extends WrittenUsers {
   readonly users: DeclaredUsers;
 }
 
 export interface UsersNotes {
+  /** The users that the server declared last, and the ids of its latest files, oldest first. */
+  readonly last?:
+    { readonly users: DeclaredUsers | undefined; readonly revisions: readonly number[] } | undefined;
   readonly written?: UsersNote | undefined;
   /**
    * Set while the file is being replaced. After a crash, the note counts if the file has its users. Otherwise an operator

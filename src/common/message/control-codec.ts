@@ -61,6 +61,7 @@ import type {
   MembersRequest,
 } from './control.ts';
 import type { DeclaredUsers, FromServer, InfoPart, ServerPlace, ToServer, WrittenUsers } from './servers.ts';
+import { REVISIONS_MAX } from '../users-notes.ts';
 import { FROM_SERVER, TO_SERVER, TYPES } from './control-types.ts';
 import { type LinkDelay, SICKNESSES } from './health.ts';
 
@@ -239,6 +240,7 @@ const fromServer = union<FromServer>({
     isAdopted: optional(flag),
     users: optional(declaredUsers),
     serial: optional(count),
+    revisions: optional(list(count, REVISIONS_MAX)),
     unsure: optional(lines),
     written: optional(
       record<WrittenUsers>({ id: count, users: optional(declaredUsers), savedAt: optional(count) }),

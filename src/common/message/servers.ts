@@ -101,8 +101,13 @@ export type FromServer =
   | {
       readonly kind: 'declares';
       readonly users?: DeclaredUsers | undefined;
-      /** Rises with each declaration since the sender's start. Versions up to 0.4 omit `serial` and `written`. */
+      /** Rises with each declaration since the sender's start. Versions up to 0.4 send only `users` and `isAdopted`. */
       readonly serial?: number | undefined;
+      /**
+       * The ids of the sender's latest files, of which the last is `users`. A sender that lacks the id of its recorded
+       * file was put back to a snapshot.
+       */
+      readonly revisions?: readonly number[] | undefined;
       readonly written?: WrittenUsers | undefined;
       /** Passwords, as `NAME HASH`, that Piazza was writing when it crashed. They are no edit if the file has them. */
       readonly unsure?: readonly string[] | undefined;

@@ -19,6 +19,7 @@ import {
   type Declarations,
   fileOf,
   isNews,
+  isPutBack,
   machineOf,
   type UsersFile,
   withMachine,
@@ -104,7 +105,7 @@ function afterDeclaration(before: Known, one: Declaration, version: number): Kno
   const known = machineOf(before.configured, one);
   const write = newWriteOf(before, one, version);
   const state = write === undefined ? before : afterWrite(before, write);
-  if (known === undefined) return joined(closed(state), one, version);
+  if (known === undefined || isPutBack(known, one)) return joined(closed(state), one, version);
   const previous = usersOfFile(write?.users ?? fileOf(before.configured, known));
   const isEdit = !areAlike(previous, usersOfFile(one.declared));
   const isSameRun = known.start === one.start && !isEdit;
@@ -186,11 +187,11 @@ function afterEdit(
   const had = loginsOf(previous);
   const has = loginsOf(edit.after);
   const lacked = new Set(skipped);
-  const isPutBack = (login: string): boolean => has.has(login) && !had.has(login) && !lacked.has(login);
+  const isRestored = (login: string): boolean => has.has(login) && !had.has(login) && !lacked.has(login);
   const isNew = !areAlike(before, after);
   // A new rotation also replaces the passwords that the configuration has from other files.
   const old = passwordsOf(before, names).filter((login) => had.has(login) || (isNew && !has.has(login)));
-  const replaced = [...new Set([...configured.replaced, ...old])].filter((login) => !isPutBack(login));
+  const replaced = [...new Set([...configured.replaced, ...old])].filter((login) => !isRestored(login));
   const next = { ...configured, replaced };
   const left = new Map([...all].filter(([name]) => edit.after.has(name) || !previous.has(name)));
   if (!isNew) return { all: left, configured: next };

@@ -19,6 +19,7 @@ interface Machine {
 
 export interface Declaration extends Machine {
   readonly declared: DeclaredUsers | undefined;
+  readonly revisions?: readonly number[] | undefined;
   readonly written?: WrittenUsers | undefined;
   readonly unsure?: readonly string[] | undefined;
   /** Whether Piazza itself wrote the declared users. Earlier versions send only this flag, and no `written`. */
@@ -35,6 +36,8 @@ export interface Declarations {
 }
 
 export interface KnownMachine extends Machine {
+  /** The id of the recorded file, among the server's `revisions`. */
+  readonly revision?: number | undefined;
   /** The id of the last `WrittenUsers` that the leader has handled. */
   readonly writtenId?: number | undefined;
   /** Whether the server has been neither restarted nor edited since a command last changed the users (S5). */
@@ -97,12 +100,25 @@ export function isNews(known: KnownMachine | undefined, one: Declaration): boole
   return one.serial === undefined ? one.digest !== known.digest : one.serial > (known.serial ?? -1);
 }
 
+/** Whether the server's directory and file were put back to a snapshot. Such a file is old, and no edit. */
+export const isPutBack = ({ revision }: KnownMachine, { revisions }: Declaration): boolean =>
+  revision !== undefined && revisions !== undefined && !revisions.includes(revision);
+
 export function withMachine(
   before: Configured,
-  { store, name, start, serial, digest, declared, written }: Declaration,
+  { store, name, start, serial, digest, declared, revisions, written }: Declaration,
   rest: Pick<KnownMachine, 'predatesCommand' | 'lacks'>,
 ): Configured {
-  const machine = { store, name, start, serial, digest, writtenId: written?.id, ...rest };
+  const machine = {
+    store,
+    name,
+    start,
+    serial,
+    digest,
+    revision: revisions?.at(-1),
+    writtenId: written?.id,
+    ...rest,
+  };
   const file = digest === undefined || declared === undefined ? [] : [{ digest, declared }];
   return withMachines(
     { ...before, files: [...file, ...before.files.filter((one) => one.digest !== digest)] },

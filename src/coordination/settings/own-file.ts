@@ -3,7 +3,7 @@
  * operator. So the server stores a note before and after each write, and declares the last one, also after a crash.
  */
 import type { DeclaredUsers, FromServer, WrittenUsers } from '../../common/message/servers.ts';
-import type { UsersNote, UsersNotes, UsersStep } from '../../common/users-notes.ts';
+import { REVISIONS_MAX, type UsersNote, type UsersNotes, type UsersStep } from '../../common/users-notes.ts';
 import { usersOfFile } from './merged-users.ts';
 import { areAlike, loginsOf, passwordsOf } from './users-edit.ts';
 
@@ -15,24 +15,32 @@ const isOf = ({ users }: UsersNote, file: DeclaredUsers | undefined): boolean =>
 export class OwnFile {
   readonly #start: number;
   #users: DeclaredUsers | undefined;
+  #revisions: readonly number[];
   #notes: UsersNotes;
   #serial = 0;
 
   /** `start` rises with each start of the server. `notes` are those that its previous run has stored. */
-  constructor(users: DeclaredUsers | undefined, { writing, written }: UsersNotes, start: number) {
+  constructor(users: DeclaredUsers | undefined, { last, writing, written }: UsersNotes, start: number) {
     this.#users = users;
     this.#start = start;
+    this.#revisions = last?.revisions ?? [];
+    if (last === undefined || !areAlike(usersOfFile(last.users), usersOfFile(users))) this.#addRevision();
     this.#notes =
       writing !== undefined && isOf(writing.note, users) ? { written: writing.note } : { written, writing };
   }
 
   /** The notes to store. Those of the step `writing` must be durable before the file is replaced. */
   get notes(): UsersNotes {
-    return this.#notes;
+    return { ...this.#notes, last: { users: this.#users, revisions: this.#revisions } };
   }
 
   get told(): Told {
-    const told = { users: this.#users, serial: this.#serial, unsure: this.#notes.writing?.adds };
+    const told = {
+      users: this.#users,
+      serial: this.#serial,
+      revisions: this.#revisions,
+      unsure: this.#notes.writing?.adds,
+    };
     const note = this.#notes.written;
     if (note === undefined) return told;
     const isAdopted = isOf(note, this.#users);
@@ -50,7 +58,13 @@ export class OwnFile {
     if (step.kind === 'written') this.#notes = { written: this.#noteOf(step) };
     this.#users = step.users;
     this.#serial += 1;
+    this.#addRevision();
     return true;
+  }
+
+  #addRevision(): void {
+    const id = Math.max(this.#start, (this.#revisions.at(-1) ?? 0) + 1);
+    this.#revisions = [...this.#revisions, id].slice(-REVISIONS_MAX);
   }
 
   #addedBy(users: DeclaredUsers): readonly string[] {

@@ -155,6 +155,16 @@ describe('the users of the configurations', () => {
     expect(machines.restart(2, password('>b')).logins).to.equal('default:c');
   });
 
+  it('take nothing from a machine that is put back to a snapshot, but its later edits', () => {
+    for (const file of [password('>a'), password('>a >c')]) {
+      const machines = three(password('>a'));
+      const putBack = machines.snapshot(2);
+      stepsOf(machines, password('>b'));
+      expect(putBack(file).logins).to.equal('default:b');
+      expect(machines.restart(2, password('>d')).logins).to.equal('default:bd');
+    }
+  });
+
   it('take no outdated declaration for an edit', () => {
     const machines = three(password('>a >b'));
     const first = machines.declarations;

@@ -65,9 +65,11 @@ export class Machines {
   }
 
   boot(at: number, file: File): void {
-    const start = (this.#starts += 1);
+    const start = (this.#starts += 100);
     this.files.set(at, file);
-    this.running.set(at, { start, own: new OwnFile(file, this.#notes.get(at) ?? {}, start) });
+    const own = new OwnFile(file, this.#notes.get(at) ?? {}, start);
+    this.#notes.set(at, own.notes);
+    this.running.set(at, { start, own });
   }
 
   /** What each new leader does, and the leader whenever a server comes or goes. */
@@ -87,6 +89,15 @@ export class Machines {
   restart(at: number, ...file: [] | [File]): this {
     this.kill(at).boot(at, file.length === 0 ? this.files.get(at) : file[0]);
     return this.elect();
+  }
+
+  /** Returns a function that puts the machine's directory back to its present state, and starts it with a file. */
+  snapshot(at: number): (file: File) => this {
+    const notes = this.#notes.get(at) ?? {};
+    return (file) => {
+      this.#notes.set(at, notes);
+      return this.restart(at, file);
+    };
   }
 
   /** The machine starts with an empty directory. */

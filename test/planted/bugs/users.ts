@@ -64,6 +64,13 @@ export const users: readonly Bug[] = [
     edits: [{ file, find: 'write?.users ?? fileOf(', replace: 'fileOf(' }],
   },
   {
+    name: 'file-of-a-snapshot-is-an-edit',
+    rule: 'S4',
+    leavesOut: 'A machine that is put back to a snapshot brings the password of that time back.',
+    test,
+    edits: [{ file, find: ' || isPutBack(known, one)', replace: '' }],
+  },
+  {
     name: 'outdated-declaration-is-an-edit',
     rule: 'S4',
     leavesOut: "A new leader takes what it heard from a machine's earlier run for an edit.",

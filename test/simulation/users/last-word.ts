@@ -91,16 +91,13 @@ export class LastWord {
 
   #hear(at: number, truth: Truth, now: number): void {
     const known = this.#machines.get(at);
-    const words = truth.words.filter((word) => !this.#heardWords.has(word));
-    for (const word of words) {
+    // A machine that lacks a word that it had was put back to a snapshot, so its removals need not be recognized.
+    const had = known?.words.every((word) => truth.words.includes(word)) === true ? known.passwords : [];
+    for (const word of truth.words.filter((one) => !this.#heardWords.has(one))) {
       this.#heardWords.add(word);
       if (word.kind === 'save') this.#hearSave(word, now);
       else if (known?.directory === truth.directory)
-        this.#hearEdit(
-          { ...word, removed: word.removed.filter((one) => known.passwords.includes(one)) },
-          truth,
-          now,
-        );
+        this.#hearEdit({ ...word, removed: word.removed.filter((one) => had.includes(one)) }, truth, now);
     }
     if (known?.start !== truth.start) this.#unchanged.delete(at);
     this.#machines.set(at, truth);

@@ -1,6 +1,7 @@
 /**
  * A simulation of the rules for users and passwords (S4, S5). Operators send commands, rewrite and edit files, while
- * three machines join late, crash, restart, lose their directories and take the lead, and declarations are late or lost.
+ * three machines join late, crash, restart, lose their directories, are put back to snapshots and take the lead, and
+ * declarations are late or lost.
  * `last-word.ts` is checked after every event. In the end one file is rolled out, and exactly its passwords must work.
  */
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
@@ -46,6 +47,7 @@ interface Machine {
   readonly rollouts: UsersChange[];
   /** The record version of a CONFIG REWRITE that it has yet to follow. */
   missed?: number | undefined;
+  snapshot?: Pick<Machine, 'directory' | 'file' | 'words'>;
   run?: Run | undefined;
 }
 
@@ -112,6 +114,7 @@ export class UsersTrial {
       (machine) => machine.run ?? this.#start(machine),
       (machine) => this.#kill(machine),
       (machine) => this.#dice.oneIn(3) && this.#replace(machine),
+      (machine) => this.#dice.oneIn(2) && this.#snapshot(machine),
       (machine) => this.#elect(machine),
       (machine) => this.#deliver(machine, this.#dice.below(MACHINES)),
     ];
@@ -220,6 +223,19 @@ export class UsersTrial {
     machine.words = [];
     if (this.#dice.oneIn(2)) machine.file = this.#image;
     this.#tell(`m${machine.at} is emptied`);
+  }
+
+  /** Takes a snapshot of the machine's disk, or puts the machine back to it. */
+  #snapshot(machine: Machine): void {
+    const { directory, file, snapshot, run } = machine;
+    if (snapshot === undefined) {
+      if (run?.file === file) machine.snapshot = { directory: { ...directory }, file, words: machine.words };
+      return;
+    }
+    if (snapshot.directory.number !== directory.number) return;
+    this.#kill(machine);
+    Object.assign(machine, snapshot, { unread: [], snapshot: undefined });
+    this.#tell(`m${machine.at} is put back to ${passwordsIn(snapshot.file.users).join()}`);
   }
 
   #start(machine: Machine): void {

@@ -8,15 +8,11 @@ import type { LinkId } from '../../state.ts';
 
 type Server = Pick<Declaration, 'store' | 'name' | 'start'>;
 
-const declarationOf = (server: Server, { users, serial, written, unsure, isAdopted }: Told): Declaration => ({
-  ...server,
-  declared: users,
-  digest: users && digestOf(users),
-  serial,
-  written,
-  unsure,
-  isAdopted,
-});
+const declarationOf = ({ store, name, start }: Server, told: Told): Declaration => {
+  const { users, serial, revisions, written, unsure, isAdopted } = told;
+  const digest = users && digestOf(users);
+  return { store, name, start, declared: users, digest, serial, revisions, written, unsure, isAdopted };
+};
 
 /** A hash of the declared users that does not depend on the order of lines or passwords. */
 export function digestOf(declared: DeclaredUsers): string {
@@ -37,8 +33,8 @@ export class HeardDeclarations {
   }
 
   get own(): Told {
-    const { declared, serial, written, unsure, isAdopted } = this.#own;
-    return { users: declared, serial, written, unsure, isAdopted };
+    const { declared, serial, revisions, written, unsure, isAdopted } = this.#own;
+    return { users: declared, serial, revisions, written, unsure, isAdopted };
   }
 
   /**
