@@ -121,8 +121,7 @@ export class Observer {
     return diagnose({ status, events, now: Date.now(), timeOfDay: utcTimeOf });
   }
 
-  page(hasEvents: boolean): string {
-    const status = this.status();
+  page(status: Status, hasEvents: boolean): string {
     return statusText(status, this.diagnosis(status, hasEvents), unpainted);
   }
 

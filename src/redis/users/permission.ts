@@ -29,10 +29,11 @@ export function denialText(userName: string, { reason, object }: Denial, isVerbo
   return isVerbose ? `${start} access the '${object}' ${reason}` : `No permissions to access a ${reason}`;
 }
 
-/** Commands that show or delete keys without naming them, and so require access to all keys. */
+/** Commands that show, delete or move keys without naming them, and so require access to all keys. */
 const ON_ALL_KEYS: ReadonlySet<string> = new Set([
   'flushall',
   'flushdb',
+  'swapdb',
   'monitor',
   'cluster|getkeysinslot',
   ...piazzaSubcommands.filter((row) => row.needsAllKeys).map(({ name }) => `piazza|${name}`),
@@ -75,8 +76,22 @@ function denialBy(
   const name = nameOf(spec, args);
   if (!spec.flags.includes('no_auth') && !isAllowed(grant, name, args))
     return { reason: 'command', object: name };
+  if (setsSearch(name, args) && !maySetSearch(grant)) return { reason: 'command', object: 'ft.config|set' };
   return denialOfKeys(grant, spec, args, name) ?? denialOfChannels(grant, spec, args);
 }
+
+const setsSearch = (name: string, [, action]: readonly Buffer[]): boolean =>
+  name === 'ft.config' && action !== undefined && isWord(action, 'set');
+
+/**
+ * FT.CONFIG SET changes what everybody finds. `+@search` alone must not allow it to a user who may not write, while
+ * FT.CONFIG GET stays allowed.
+ */
+const maySetSearch = (grant: Grant): boolean =>
+  hasEveryKey(grant) &&
+  (grant.allowed.has('ft.create') ||
+    grant.allowed.has('config|set') ||
+    grant.commands.includes('+ft.config'));
 
 /** The reasons for a denial, in the order in which they are checked. */
 const REASONS: readonly Denial['reason'][] = ['database', 'command', 'key', 'channel'];
@@ -135,6 +150,13 @@ function denialOfKeys(
   }
   return undefined;
 }
+
+/**
+ * Whether the user may read some keys but not all, and so must not learn the names of others' search indexes from the
+ * status. A user without any key is one for monitoring, who needs them.
+ */
+export const isLimitedToSomeKeys = ({ grants }: User): boolean =>
+  grants.some(({ keys }) => keys.length > 0) && !grants.some(mayReadAll);
 
 const mayReadAll = ({ keys }: Grant): boolean => keys.some(({ glob, mayRead }) => glob === '*' && mayRead);
 

@@ -37,6 +37,20 @@ function expectAll(words: string, table: Readonly<Record<string, string>>): void
 }
 
 describe('a user', () => {
+  it('needs all keys to swap databases', () => {
+    expectAll('~a:* +@read +@write', { 'SWAPDB 0 1': 'key *' });
+    expectAll('%R~* +@read +@write', { 'SWAPDB 0 1': 'key *' });
+    expectAll('~* +@write', { 'SWAPDB 0 1': 'ok' });
+  });
+
+  it("changes the settings of search only with all keys, and a writer's or an administrator's rights", () => {
+    const [SET, GET] = ['FT.CONFIG set MAXSEARCHRESULTS 1', 'FT.CONFIG GET *'];
+    for (const rules of ['~* +@read +@search -@write', '~a:* +@all', '~* +@search -@write (~a:* +@all)'])
+      expectAll(rules, { [SET]: 'command ft.config|set', [GET]: 'ok' });
+    for (const rules of ['~* +@search', '~* +@admin', '~* +ft.config']) expectAll(rules, { [SET]: 'ok' });
+    expectAll('~* +@write', { [SET]: 'command ft.config' });
+  });
+
   it('who is new may only log in and leave', () => {
     expectAll('on', {
       'AUTH x': 'ok',

@@ -1,6 +1,8 @@
 /** Opens the HTTP port of a coordination server, with all its pages. */
 import type { IncomingMessage } from 'node:http';
 
+import type { Status } from '../../../common/message/admin.ts';
+import { metricsWithoutIndexes, withoutIndexes } from '../../../common/message/limited-status.ts';
 import { type Address, dialHost, formatAddress, isLoopback } from '../../../common/address.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { TlsRules } from '../../../common/config/tls-settings.ts';
@@ -25,8 +27,8 @@ import { Live } from './live.ts';
 import { ProxiedPages } from './proxied-pages.ts';
 import { proxyTo } from './proxy.ts';
 import { type Route, routeAmong, serveHttp } from './server.ts';
-import { statusPages } from './status-pages.ts';
-import { mayReadEvents, type Refused, refusalOf } from './visitors.ts';
+import { statusPages, type StatusSources } from './status-pages.ts';
+import { mayReadEvents, maySeeIndexes, refusalOf, type Refused } from './visitors.ts';
 
 interface Sources {
   readonly observer: Observer;
@@ -83,13 +85,14 @@ export async function bindPages(
     conditionOf: (status) => observer.diagnosis(status, false).headline.condition,
     mayReadEvents: (request) => mayReadEvents(accounts, request),
   });
-  const text = (request: IncomingMessage): string => observer.page(mayReadEvents(accounts, request));
+  const text = (request: IncomingMessage): string =>
+    observer.page(statusFor(request, sources), mayReadEvents(accounts, request));
   const status = statusPages({
-    status: () => observer.status(),
+    status: (request) => statusFor(request, sources),
     text,
     ready: () => observer.whyNot('ready'),
     safe: () => observer.whyNot('safe'),
-    metrics,
+    metrics: metricsFor(metrics, accounts),
   });
   const { pages, orders } = dashboardRoutes({
     live,
@@ -173,3 +176,14 @@ const namesOf = ({ httpName = [], advertise, coordination }: CoordinationConfig)
   ...(advertise === undefined ? [] : [advertise]),
   ...coordination.map(({ host }) => host),
 ];
+
+const statusFor = (request: IncomingMessage, { observer, accounts }: Sources): Status =>
+  maySeeIndexes(accounts, request) ? observer.status() : withoutIndexes(observer.status());
+
+const metricsFor = (all: StatusSources['metrics'], accounts: Accounts): StatusSources['metrics'] => ({
+  contentType: all.contentType,
+  async text(request) {
+    const text = await all.text(request);
+    return maySeeIndexes(accounts, request) ? text : metricsWithoutIndexes(text);
+  },
+});

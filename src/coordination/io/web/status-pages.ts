@@ -17,14 +17,14 @@ const ANSWER_MS_MAX = 5_000;
 
 export interface StatusSources {
   /** The content of `/status`, as a value for JSON. */
-  readonly status: () => unknown;
+  readonly status: (request: IncomingMessage) => unknown;
   /** The content of `/`. */
   readonly text: (request: IncomingMessage) => string;
   /** Why the server is not ready; undefined if it is. */
   readonly ready: () => Promise<string | undefined>;
   /** Why it is not safe to lose a machine; undefined if it is. */
   readonly safe: () => Promise<string | undefined>;
-  readonly metrics: { readonly contentType: string; text(): Promise<string> };
+  readonly metrics: { readonly contentType: string; text(request: IncomingMessage): Promise<string> };
 }
 
 export const statusPages = ({
@@ -38,15 +38,16 @@ export const statusPages = ({
     ['/', (request, response) => sendText(response, 200, text(request))],
     [
       '/status',
-      (_, response) => send(response, 200, JSON_TYPE, `${JSON.stringify(status(), undefined, 2)}\n`),
+      (request, response) =>
+        send(response, 200, JSON_TYPE, `${JSON.stringify(status(request), undefined, 2)}\n`),
     ],
     ['/healthz', (_, response) => sendText(response, 200, 'ok')],
     ['/readyz', probe(ready)],
     ['/safez', probe(safe)],
     [
       '/metrics',
-      async (_, response) => {
-        const body = await inTime(metrics.text(), ANSWER_MS_MAX);
+      async (request, response) => {
+        const body = await inTime(metrics.text(request), ANSWER_MS_MAX);
         if (body === undefined) sendText(response, 503, `no answer within ${ANSWER_MS_MAX} ms`);
         else send(response, 200, metrics.contentType, body);
       },

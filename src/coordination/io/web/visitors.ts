@@ -8,6 +8,7 @@
  */
 import type { IncomingMessage } from 'node:http';
 
+import { isLimitedToSomeKeys } from '../../../redis/users/permission.ts';
 import type { Refused as LogEntry } from '../../../redis/users/access-log.ts';
 import type { Accounts, AclClient } from '../../../redis/users/accounts.ts';
 import { DEFAULT_USER } from '../../../redis/users/user.ts';
@@ -46,6 +47,12 @@ export function refusalOf(accounts: Accounts, request: IncomingMessage): Refused
 export function mayReadEvents({ users }: Accounts, request: IncomingMessage): boolean {
   const user = users.get(loginOf(request)?.user ?? DEFAULT_USER);
   return user !== undefined && mayRun(user, 'piazza|events');
+}
+
+/** Whether the request's user may see the search indexes. The password has been checked, as for `mayReadEvents`. */
+export function maySeeIndexes({ users }: Accounts, request: IncomingMessage): boolean {
+  const user = users.get(loginOf(request)?.user ?? DEFAULT_USER);
+  return user !== undefined && !isLimitedToSomeKeys(user);
 }
 
 const entryOf = (client: AclClient, what: Pick<LogEntry, 'reason' | 'object' | 'user'>): LogEntry => ({

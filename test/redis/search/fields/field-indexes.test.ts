@@ -83,6 +83,12 @@ describe('the indexes of fields', () => {
     });
   }
 
+  // RediSearch reads a hash's number with Redis' `string2d`, which knows the hexadecimal spellings of C's `strtod`.
+  it('take a hexadecimal number of a hash, as RediSearch does', () => {
+    const { sortValues } = indexed('HASH SCHEMA v NUMERIC SORTABLE', '0x10', '-0x1p3');
+    expect(sortValues).to.deep.equal([16, -8]);
+  });
+
   it('fold sort values unless they are UNF, and keep them with NOINDEX', () => {
     const { sortValues, tags } = indexed('HASH SCHEMA v TAG SORTABLE NOINDEX', undefined, 'Maß, B', '');
     expect(sortValues).to.deep.equal([undefined, 'mass, b', '']);

@@ -1,0 +1,61 @@
+/** A user who is limited to some keys changes nothing for others, and learns nothing of their search indexes. */
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import { type PiazzaServer, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
+import { until } from '../../support/processes/program.ts';
+
+const USERS = {
+  tenant: '~a:* +@all',
+  reader: '~* +@read +@search -@write +piazza|status',
+  monitor: '+piazza|status',
+};
+
+describe('a limited user', function () {
+  this.timeout(60_000);
+  let server: PiazzaServer, redis: Redis;
+
+  before(async () => {
+    [server] = await startPiazzaServers(1);
+    redis = new Redis(server.port, server.host);
+    for (const [name, rules] of Object.entries(USERS))
+      await redis.call('ACL', 'SETUSER', name, 'on', '>password', ...rules.split(' '));
+    await redis.call('FT.CREATE', 'payroll', 'PREFIX', '1', 'b:', 'SCHEMA', 'n', 'NUMERIC');
+    await until('reported', async () => String(await redis.call('PIAZZA', 'STATUS')).includes('payroll'));
+  });
+
+  after(async () => {
+    redis.disconnect();
+    await server.remove();
+  });
+
+  async function statusesOf(user: string): Promise<readonly string[]> {
+    await redis.auth(user, 'password');
+    const headers = { authorization: `Basic ${btoa(`${user}:password`)}` };
+    const pages = ['/', '/status', '/metrics'].map(async (path) => {
+      const response = await fetch(`http://${server.host}:${server.httpPort}${path}`, { headers });
+      expect(response.status, path).to.equal(200);
+      return response.text();
+    });
+    return [String(await redis.call('PIAZZA', 'STATUS')), ...(await Promise.all(pages))];
+  }
+
+  it('sees no index in the status that FT._LIST hides, unlike a user for monitoring', async () => {
+    for (const text of await statusesOf('tenant'))
+      expect(text).to.include('healthy').and.not.include('payroll');
+    expect(await redis.call('FT._LIST')).to.eql([]);
+    for (const user of ['reader', 'monitor'])
+      for (const text of await statusesOf(user)) expect(text, user).to.include('payroll');
+  });
+
+  it('neither swaps databases nor changes the settings of search, also in a script', async () => {
+    await redis.auth('tenant', 'password');
+    expect(await redis.swapdb(0, 1).catch(String)).to.include('NOPERM');
+    expect(await redis.eval("return redis.call('swapdb', 0, 1)", 0).catch(String)).to.include('ACL failure');
+    await redis.auth('reader', 'password');
+    expect(await redis.call('FT.CONFIG', 'SET', 'MAXSEARCHRESULTS', 1).catch(String)).to.include('NOPERM');
+    expect(String(await redis.call('FT.CONFIG', 'GET', 'MAXSEARCHRESULTS'))).to.equal(
+      'MAXSEARCHRESULTS,1000000',
+    );
+  });
+});
