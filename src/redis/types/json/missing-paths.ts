@@ -51,7 +51,7 @@ function lacksParent(args: readonly Buffer[], data: Data): boolean {
   if (path.steps.at(-1)?.kind !== 'names') return false;
   const target = targetOf(args, data);
   if (target === undefined) return true;
-  const { document, matches, budget } = target;
+  const { document, matches, meter } = target;
   const parent = { ...path, steps: path.steps.slice(0, -1) };
-  return matches.length === 0 && targetIn(document, parent, budget).matches.length === 0;
+  return matches.length === 0 && targetIn(document, parent, meter).matches.length === 0;
 }
