@@ -18,6 +18,7 @@
  *     format-14   commit c1462dc3: `format-13` with JSON documents: short, in one long piece, and on pages
  *     format-15   commit a75222e0: `format-14` with search indexes, their documents, aliases and settings
  *     format-16   commit 45dd8b11: `format-15` with two more indexes, which have serial numbers
+ *     format-17   commit 92827841: `format-16-0.4.0` with a `redis.conf`, saved users, and a later change that is not saved
  *
  * Commit dcd115b2 has format 8, too:
  *
@@ -360,6 +361,12 @@ async function checkChangedUsers(redis: Redis): Promise<void> {
     expect(await denied().catch(String)).to.contain('NOPERM');
 }
 
+/** The restart of the only machine ends the change that CONFIG REWRITE has not saved. */
+async function checkSavedUsers(redis: Redis): Promise<void> {
+  expect(await redis.auth('saved', 'unsaved').catch(String)).to.contain('WRONGPASS');
+  expect(await redis.auth('saved', 'kept')).to.equal('OK');
+}
+
 /** What each archive has besides the strings. */
 const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)[]>> = {
   'format-4.tar.gz': [checkDatabase],
@@ -391,6 +398,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
     checkIndexOrder('numbered-stored', 'numbered-logged'),
   ],
   'format-16-0.4.0.tar.gz': [checkDocuments, checkIndexes, checkChangedUsers],
+  'format-17.tar.gz': [checkDocuments, checkIndexes, checkChangedUsers, checkSavedUsers],
   'format-11-0.2.0.tar.gz': [
     checkPatched,
     checkLevel5,
@@ -413,8 +421,13 @@ function environmentFor(dir: string): NodeJS.ProcessEnv {
 /** The rings have two slaves. */
 function serverFor(dir: string): Program {
   const ring = ['--with-slaves', '2', '--dir', join(dir, 'coordination'), '--port', '0'];
+  const file = [join(dir, 'redis.conf')].filter((path) => existsSync(path));
   return existsSync(join(dir, 'piazza-server'))
-    ? new Program('piazza-server', ['--dir', dir, '--port', '0', '--databases', '4096'], environmentFor(dir))
+    ? new Program(
+        'piazza-server',
+        [...file, '--dir', dir, '--port', '0', '--databases', '4096'],
+        environmentFor(dir),
+      )
     : new Program('coordination-server', ring, environmentFor(dir));
 }
 
