@@ -165,11 +165,12 @@ describe('the users of the configurations', () => {
     }
   });
 
-  it('take no outdated declaration for an edit', () => {
-    const machines = three(password('>a >b'));
+  it('take no outdated declaration for an edit or a restart', () => {
+    const machines = three(password('>a'));
     const first = machines.declarations;
-    machines.edit(0, password('>b')).restart(1, password('>b'));
-    expect(machines.elect(first).logins).to.equal('default:b');
+    stepsOf(machines, password('>b'));
+    machines.setUser('default resetpass >c');
+    expect([machines.elect(first).logins, machines.elect().logins]).to.deep.equal(['default:c', 'default:c']);
   });
 
   it('keep a save that is heard after the other machines have followed it', () => {

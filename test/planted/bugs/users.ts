@@ -73,7 +73,8 @@ export const users: readonly Bug[] = [
   {
     name: 'outdated-declaration-is-an-edit',
     rule: 'S4',
-    leavesOut: "A new leader takes what it heard from a machine's earlier run for an edit.",
+    leavesOut:
+      "A new leader takes what it heard from a machine's earlier run for news, which undoes a command.",
     test,
     edits: [{ file: FILES, find: 'Number(one.start) > Number(known.start)', replace: 'true' }],
   },
