@@ -73,6 +73,21 @@ describe('the target of a move', () => {
     expect(cluster.nowMs).to.equal(90_000);
   });
 
+  it('waits for a shortage to pass, and calls a batch too large only after a limit', async () => {
+    const batch = { id: 'a', source: 's', partition: 0, from: 0, to: 1, commands: [] };
+    for (const [message, kind] of Object.entries({
+      'temporary: no memory': 'done',
+      'too much': 'too-large',
+    })) {
+      const cluster = new FakeCluster();
+      const target = await cluster.target();
+      cluster.after = () => {
+        if (cluster.nowMs === 0) throw new RefusedError('LIMIT', message);
+      };
+      expect(await target.apply(batch)).to.include({ kind });
+    }
+  });
+
   it('goes on emptying after an interruption', async () => {
     const cluster = new FakeCluster();
     Object.assign(cluster, { keys: 5, move: { id: 'b', stage: 'emptying' } });
