@@ -46,6 +46,7 @@ import { runClient } from '../../support/moving/trial.ts';
 import { Program, until } from '../../support/processes/program.ts';
 import { describeWith, redis7, startServer } from '../../support/processes/real-redis.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
+import { checkChangedUsers, checkSavedUsers } from './released-users.ts';
 
 const FIXTURES = 'test/fixtures';
 
@@ -345,26 +346,6 @@ async function checkChanged(redis: Redis): Promise<void> {
 
 async function checkLastDatabase(redis: Redis): Promise<void> {
   for (const prefix of ['stored', 'logged']) await checkFarDatabase(redis, prefix, 4_095);
-}
-
-/** A password was replaced, rights were taken away, one user was turned off, and one was deleted. */
-async function checkChangedUsers(redis: Redis): Promise<void> {
-  await redis.select(0);
-  for (const [name, password] of Object.entries({ rotated: 'revoked', disabled: 'off', removed: 'gone' }))
-    expect(await redis.auth(name, password).catch(String), name).to.contain('WRONGPASS');
-  expect([await redis.auth('rotated', 'current'), await redis.auth('narrowed', 'narrow')]).to.eql([
-    'OK',
-    'OK',
-  ]);
-  expect(await redis.get('key1')).to.equal('value1');
-  for (const denied of [() => redis.get('plain'), () => redis.del('key1')])
-    expect(await denied().catch(String)).to.contain('NOPERM');
-}
-
-/** The restart of the only machine ends the change that CONFIG REWRITE has not saved. */
-async function checkSavedUsers(redis: Redis): Promise<void> {
-  expect(await redis.auth('saved', 'unsaved').catch(String)).to.contain('WRONGPASS');
-  expect(await redis.auth('saved', 'kept')).to.equal('OK');
 }
 
 /** What each archive has besides the strings. */
