@@ -1,34 +1,33 @@
-/** Small machines of `piazza-server` on which work can be fatal, restarted as systemd would. */
+/** Machines of `piazza-server` with a small heap, on which work can be fatal, restarted as systemd would. */
 import { Redis } from 'ioredis';
 
 import { type PiazzaServer, piazzaServers, removeAll, untilHealthy } from './piazza-servers.ts';
 import { until } from './program.ts';
 
-const MACHINE_MIB = 256;
+const HEAP_MIB = 128;
 
 /**
  * Lets work end the process without a handler. The memory account sees an empty heap, and so refuses nothing. Lua's
- * `math.cosh` fills the heap, and indexing the tag SEGFAULT crashes at once.
+ * `math.cosh` fills the heap, as does indexing the tag EXHAUST. Indexing the tag SEGFAULT crashes at once.
  */
 const PRELOAD = `
   import { syncBuiltinESMExports } from 'node:module';
-  import os from 'node:os';
   import v8 from 'node:v8';
   const { getHeapStatistics } = v8;
   v8.getHeapStatistics = () => ({ ...getHeapStatistics(), used_heap_size: 0, external_memory: 0 });
-  os.totalmem = () => ${MACHINE_MIB} * 2 ** 20;
   syncBuiltinESMExports();
   Math.cosh = () => {
     for (const kept = []; ; ) kept.push(Array.from({ length: 1000 }, (_, at) => ({ at })));
   };
   const { toLowerCase } = String.prototype;
   String.prototype.toLowerCase = function () {
+    if (this === 'EXHAUST') Math.cosh();
     if (this === 'SEGFAULT') process.kill(process.pid, 'SIGSEGV');
     return toLowerCase.call(this);
   };`;
 
 export const FATAL_WORK_ENV = {
-  NODE_OPTIONS: `--max-old-space-size=${MACHINE_MIB / 2} --import data:text/javascript,${encodeURIComponent(PRELOAD)}`,
+  NODE_OPTIONS: `--max-old-space-size=${HEAP_MIB} --import data:text/javascript,${encodeURIComponent(PRELOAD)}`,
 };
 
 export class Supervised {
@@ -112,13 +111,16 @@ export class Supervised {
     return master;
   }
 
-  /** Moves the master until it shares its process with the leading coordination server, or does not. */
+  /**
+   * Moves the master until it shares its process with the leading coordination server, or does not. Failovers may
+   * alternate between two machines, so a leader on the third is killed.
+   */
   async masterThatLeads(isWanted: boolean): Promise<PiazzaServer> {
-    for (;;) {
+    for (let round = 0; ; round += 1) {
       await this.untilSafe();
-      const master = await this.master();
-      if (/^piazza_healthy /m.test((await master.get('/metrics')).text) === isWanted) return master;
-      await this.#failOver(master);
+      const [master, leader] = [await this.master(), await this.#leader()];
+      if ((master === leader) === isWanted) return master;
+      await (round % 2 === 0 ? this.#failOver(master) : leader?.kill());
     }
   }
 
@@ -133,13 +135,21 @@ export class Supervised {
     await removeAll(this.servers);
   }
 
+  async #leader(): Promise<PiazzaServer | undefined> {
+    const pages = await Promise.all(this.servers.map((server) => server.get('/metrics')));
+    return this.servers[pages.findIndex(({ text }) => /^piazza_healthy /m.test(text))];
+  }
+
   async #failOver(master: PiazzaServer): Promise<void> {
     const sentinel = new Redis({
       host: master.host,
       port: master.sentinelPort,
       retryStrategy: () => undefined,
     });
-    await sentinel.call('SENTINEL', 'FAILOVER', 'mymaster').finally(() => sentinel.disconnect());
+    // It is refused for a second after the last one.
+    const isBegun = async (): Promise<boolean> =>
+      (await sentinel.call('SENTINEL', 'FAILOVER', 'mymaster')) === 'OK';
+    await until('failing over', isBegun).finally(() => sentinel.disconnect());
     await until('failed over', async () => (await this.master()) !== master);
   }
 

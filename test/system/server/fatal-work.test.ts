@@ -7,7 +7,6 @@ import { Supervised } from '../../support/processes/supervised.ts';
 
 const REFUSED = /refused for a minute/;
 const NUMBERS = JSON.stringify(Array.from({ length: 500_000 }, () => 1));
-const TAGS = Array.from({ length: 450_000 }, () => 'a');
 
 const command =
   (line: string, ...more: readonly string[]) =>
@@ -74,7 +73,7 @@ for (const count of [1, 3])
     });
 
     it('lose one process each to a document that fills the heap, and get the index back without it', async () => {
-      const document = JSON.stringify({ g: TAGS, h: TAGS });
+      const document = '{"g":["EXHAUST"]}';
       expect(await deathsIn(() => writeAndDelete('large', document)), cluster.story).to.equal(count);
     });
 
@@ -85,7 +84,8 @@ for (const count of [1, 3])
       });
     else
       it('pass a long, innocent transaction on to the next master after kill -9', async () => {
-        const master = await cluster.masterThatLeads(true);
+        await cluster.untilSafe();
+        const master = await cluster.master();
         const follower = cluster.servers.find((server) => server !== master) ?? master;
         const script = "redis.log(redis.LOG_WARNING, 'the script has begun') for i = 1, 1e8 do end";
         const send = (redis: Redis): Promise<unknown> => redis.multi().incr('n').eval(script, 1, 'n').exec();
