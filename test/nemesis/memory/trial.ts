@@ -57,7 +57,7 @@ const CLEANUP = inputOf(
 );
 
 /** Errors of a server that has a fault, or has been absent. */
-const FAULT = /internal error|hung or ran out|^CLUSTERDOWN|^UNCERTAIN|^TRYAGAIN/;
+const FAULT = /internal error|hung or ran out|^CLUSTERDOWN|^UNCERTAIN (?!unconfirmed)|^TRYAGAIN/;
 
 const EMPTY_INDEXES = 9_000;
 const SAMPLE_MS = 20;
