@@ -12,7 +12,13 @@ export interface MemoryPool {
   readonly accountBytesMax?: number;
   /** The error to throw when the pool is exhausted. */
   readonly refusal: Error;
+  /** The error to throw instead if other accounts hold a good part of the pool. */
+  readonly shortage?: Error;
 }
+
+/** Whether a holder of `own` bytes might get `more` later: they fit in the pool, of which others hold over an eighth. */
+export const isCrowded = (pool: Pick<MemoryPool, 'bytes' | 'bytesMax'>, own: number, more: number): boolean =>
+  own + more <= pool.bytesMax && pool.bytes - own > pool.bytesMax / 8;
 
 export class MemoryAccount {
   #pool: MemoryPool;
@@ -34,7 +40,8 @@ export class MemoryAccount {
    */
   take(bytes: number): void {
     const pool = this.#pool;
-    if (pool.bytes + bytes > pool.bytesMax) throw pool.refusal;
+    if (pool.bytes + bytes > pool.bytesMax)
+      throw isCrowded(pool, this.#bytes, bytes) ? (pool.shortage ?? pool.refusal) : pool.refusal;
     if (this.#bytes + bytes > (pool.accountBytesMax ?? Infinity)) throw pool.refusal;
     draw(bytes);
     pool.bytes += bytes;

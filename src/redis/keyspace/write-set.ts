@@ -215,10 +215,6 @@ export class WriteSet implements Data, ReadView {
     return this.#effects === undefined ? NOTHING : this.#effects.list();
   }
 
-  get effectCount(): number {
-    return this.#effects?.size ?? 0;
-  }
-
   /** The keys that were found expired. Once reported as gone, they must never reappear (protocol, W4). */
   get expired(): readonly Key[] {
     return this.#expired === undefined ? NOTHING : this.#expired.list();
@@ -366,9 +362,8 @@ export class WriteSet implements Data, ReadView {
     const effect = this.#effects?.get(key);
     if (effect !== undefined) return effect.kind === 'put' ? effect : undefined;
     const found = this.#readView.find(key);
-    if (found === undefined) return undefined;
-    draw(found.value.length);
-    if (!isGone(found, this.expiredUpTo)) return found;
+    draw(found?.value.length ?? 0);
+    if (found === undefined || !isGone(found, this.expiredUpTo)) return found;
     (this.#expired ??= new KeyMap<Key>()).set(key, key);
     return undefined;
   }

@@ -4,9 +4,10 @@
  *     part from 0 ─► reserve memory ─► part from 4,096 ─► … ─► the client's answer
  *                                         └── an error, or the memory limit: the client gets an error
  */
+import { isCrowded } from '../../common/memory/account.ts';
 import { hasRoom, memoryFailure } from '../../common/memory/drawing.ts';
 import { OR_LESS, scaledToMemory } from '../../common/memory/limits.ts';
-import { fault } from '../../common/fault.ts';
+import { fault, shortage } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import { JoinedLists } from '../protocol/joined-lists.ts';
@@ -14,10 +15,9 @@ import { JoinedLists } from '../protocol/joined-lists.ts';
 /** The memory limit for all answers that are being gathered. */
 const BYTES_MAX = 512 << 20;
 
-const tooLarge = fault(
-  'LIMIT',
-  `large replies take at most 512 MiB together ${OR_LESS}: read this collection in parts, or ask again later`,
-);
+const SHARE = `large replies take at most 512 MiB together ${OR_LESS}: read this collection in parts`;
+const tooLarge = fault('LIMIT', SHARE);
+const noRoom = shortage(`${SHARE}, or ask again later`);
 
 /** A part of an answer. */
 export interface ListPart<List = Buffer> {
@@ -32,18 +32,18 @@ export interface ListPart<List = Buffer> {
 export type AskPart = (from: number, hear: (part: ListPart | Failure) => void) => void;
 
 export class ReplyAssembly {
-  readonly #bytesMax: number;
-  #bytes = 0;
+  readonly #pool: { bytes: number; readonly bytesMax: number };
 
   constructor(bytesMax = scaledToMemory(BYTES_MAX)) {
-    this.#bytesMax = bytesMax;
+    this.#pool = { bytes: 0, bytesMax };
   }
 
   begin(ask: AskPart, ticket: Ticket): void {
     const lists = new JoinedLists();
+    const pool = this.#pool;
     let held = 0;
     const hold = (bytes: number): void => {
-      this.#bytes += bytes - held;
+      pool.bytes += bytes - held;
       held = bytes;
     };
     const fail = (failure: Failure): void => {
@@ -54,7 +54,8 @@ export class ReplyAssembly {
       if (part instanceof Failure) return fail(part);
       const { next, total, list } = part;
       const bytes = lists.bytesWith(list, next / total);
-      if (this.#bytes - held + bytes > this.#bytesMax) return fail(tooLarge);
+      if (pool.bytes - held + bytes > pool.bytesMax)
+        return fail(isCrowded(pool, held, bytes - held) ? noRoom : tooLarge);
       if (bytes > held && !hasRoom(bytes)) return fail(memoryFailure());
       hold(bytes);
       lists.add(list, bytes);

@@ -1,5 +1,5 @@
 /** The query state that a slave keeps between commands, such as paused jobs and cursors. It is not replicated. */
-import { fault } from '../../../common/fault.ts';
+import { fault, shortage } from '../../../common/fault.ts';
 import { shareOfMemory } from '../../../common/memory/limits.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
 import type { MemoryPool } from '../../../common/memory/account.ts';
@@ -8,12 +8,9 @@ import { Jobs } from './jobs.ts';
 import { ScriptCredit } from './script-credit.ts';
 import { TemporaryIndexes } from './temporary-indexes.ts';
 
-const TOO_MUCH = new Refusal(
-  fault(
-    'LIMIT',
-    'queries and cursors have reached their shared memory limit of 1 GiB (less on a server with under 4 GiB of memory)',
-  ),
-);
+const SHARE = 'queries and cursors share a quarter of the memory, and at most 1 GiB';
+const TOO_MUCH = new Refusal(fault('LIMIT', `${SHARE}: this query needs more`));
+const NO_ROOM = new Refusal(shortage(`${SHARE}: others hold too much of it`));
 
 export interface Pacing {
   /** A clock in milliseconds that keeps running during a step of the slave's state machine. */
@@ -27,7 +24,7 @@ export interface Pacing {
 
 export class SearchState {
   readonly scriptCredit = new ScriptCredit();
-  readonly pool: MemoryPool = { bytes: 0, bytesMax: shareOfMemory(), refusal: TOO_MUCH };
+  readonly pool: MemoryPool = { bytes: 0, bytesMax: shareOfMemory(), refusal: TOO_MUCH, shortage: NO_ROOM };
   readonly temporaryIndexes = new TemporaryIndexes(this.pool);
   readonly jobs: Jobs;
   readonly cursors: Cursors;

@@ -343,7 +343,8 @@ export class Contents {
       if (failure !== undefined) return failure;
       if (languageFailure !== undefined) this.onFailure?.(name, languageFailure);
     } catch (error) {
-      if (!(error instanceof Refusal) || error === this.#pool.refusal) throw error;
+      const { refusal, shortage } = this.#pool;
+      if (!(error instanceof Refusal) || error === refusal || error === shortage) throw error;
       return { field: undefined, message: error.message };
     }
     const weight = this.#rowWeight + this.fields.weight - weightBefore;
