@@ -56,7 +56,7 @@ export class ReplyAssembly {
       const bytes = lists.bytesWith(list, next / total);
       if (pool.bytes - held + bytes > pool.bytesMax)
         return fail(isCrowded(pool, held, bytes - held) ? noRoom : tooLarge);
-      if (bytes > held && !hasRoom(bytes)) return fail(memoryFailure());
+      if (bytes > held && !hasRoom(bytes)) return fail(memoryFailure({ heapBytes: 0, bytes: held }));
       hold(bytes);
       lists.add(list, bytes);
       if (next < total) return ask(next, hear);

@@ -15,6 +15,8 @@ export interface Series {
   readonly name: string;
   /** `share` grows to a little over 1, which is past the limits of a large server. */
   inputsAt(share: number): Iterable<Input>;
+  /** Set if the value is stored, which takes long. Then 1 is past the limits of 1 GiB, and is scaled to the machine. */
+  readonly isStored?: true;
 }
 
 export type Command = string | readonly (string | Buffer)[];
@@ -44,8 +46,8 @@ export const shuffled = <Item>(items: readonly Item[], random: Prng): Item[] =>
     .sort((one, other) => one.place - other.place)
     .map(({ item }) => item);
 
-/** Doubling shares, of which the last is between 1 and 1.25. */
-export function sharesOf(random: Prng): readonly number[] {
-  const last = 1 + random.next() / 4;
-  return [32, 16, 8, 4, 2, 1].map((divisor) => last / divisor);
+/** Doubling shares, of which the last is up to a quarter above `last`. */
+export function sharesOf(random: Prng, last: number): readonly number[] {
+  const factor = last * (1 + random.next() / 4);
+  return [16, 8, 4, 2, 1].map((divisor) => factor / divisor);
 }

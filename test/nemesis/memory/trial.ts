@@ -25,6 +25,8 @@ export interface Setup {
   readonly hasFullIndexes: boolean;
   readonly node?: string | undefined;
   readonly options?: readonly string[];
+  /** Is told what became of each input but the preparations. */
+  readonly tell?: ((line: string) => void) | undefined;
 }
 
 export interface Choice {
@@ -40,8 +42,6 @@ export interface Result {
   readonly outcomes: ReadonlySet<Outcome>;
   /** The most anonymous memory that a server had meanwhile. */
   readonly peakBytes: number;
-  /** Each kind of refusal, with the share at which it came first. */
-  readonly refusals: ReadonlyMap<string, number>;
   readonly failure: string | undefined;
 }
 
@@ -72,8 +72,6 @@ export function seriesOf(random: Prng, { series, commands, only }: Choice): read
 export class MemoryTrial {
   readonly random: Prng;
   readonly #setup: Setup;
-  #refusals = new Map<string, number>();
-  #share = 0;
   #servers: readonly PiazzaServer[] = [];
 
   constructor(setup: Setup) {
@@ -85,7 +83,6 @@ export class MemoryTrial {
   async run(series: Series): Promise<Result> {
     if (this.#servers.length === 0) await this.#start();
     const outcomes = new Set<Outcome>();
-    this.#refusals = new Map();
     let peakBytes = 0;
     const sampler = setInterval(() => (peakBytes = Math.max(peakBytes, this.#ownBytes())), SAMPLE_MS);
     const failure = await this.#grow(series, outcomes).finally(() => clearInterval(sampler));
@@ -94,7 +91,6 @@ export class MemoryTrial {
       title: `${series.family}: ${series.name}`,
       outcomes,
       peakBytes,
-      refusals: this.#refusals,
       failure,
     };
   }
@@ -107,8 +103,7 @@ export class MemoryTrial {
   /** An input that was refused to all clients is not sent at a larger size, and a refused preparation ends the series. */
   async #grow(series: Series, outcomes: Set<Outcome>): Promise<string | undefined> {
     const isOpen: boolean[] = [];
-    for (const share of sharesOf(this.random)) {
-      this.#share = share;
+    for (const share of sharesOf(this.random, series.isStored ? this.#setup.mib / 1_024 : 1)) {
       let place = 0;
       for (const input of series.inputsAt(share)) {
         if (!input.isPreparation && isOpen[(place += 1)] === false) continue;
@@ -129,14 +124,15 @@ export class MemoryTrial {
   }
 
   /** Returns what went wrong. Clients take turns among the machines. */
-  async #send({ bytes, isPreparation }: Input, outcomes: Set<Outcome>): Promise<string | undefined> {
+  async #send({ title, bytes, isPreparation }: Input, outcomes: Set<Outcome>): Promise<string | undefined> {
     const servers = shuffled(this.#servers, this.random);
     const targets = times(isPreparation ? 1 : this.#setup.clients, (at) => servers[at % servers.length]);
+    const began = Date.now();
     const exchanges = await Promise.all(targets.flatMap((server) => (server ? exchange(server, bytes) : [])));
     for (const { outcome, error = '' } of exchanges) {
       outcomes.add(outcome);
-      const kind = error.slice(0, 60);
-      if (outcome === 'refused' && !this.#refusals.has(kind)) this.#refusals.set(kind, this.#share);
+      if (!isPreparation)
+        this.#setup.tell?.(`  ${Date.now() - began} ms, ${outcome}: ${title.slice(0, 80)} ${error}`);
     }
     const probes = await Promise.all(servers.map((server) => exchange(server, inputOf('SET probe 1').bytes)));
     const bad =

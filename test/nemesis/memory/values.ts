@@ -63,6 +63,7 @@ function growing(
   return {
     family,
     name,
+    isStored: true,
     *inputsAt(share) {
       for (; size < share * count; size += Math.min(BATCH, count / 64))
         yield preparationOf(...adding(size, size + Math.min(BATCH, count / 64)));
@@ -171,6 +172,7 @@ const jsonOf = (values: string): Command => ['JSON.SET', 'big', '$', `{"g":${val
 
 const indexedSeries: readonly Series[] = INDEXED.map(([schema, documentOf]) => ({
   family: 'large indexed documents',
+  isStored: true,
   name: schema,
   *inputsAt(share) {
     const type = schema.startsWith('$') ? 'JSON' : 'HASH';
@@ -194,6 +196,7 @@ export function valueSeries(random: Prng, commandsMax: number): readonly Series[
     const lines = linesOf(commands);
     return {
       family: 'large JSON documents',
+      isStored: true,
       name,
       *inputsAt(share) {
         yield preparationOf(['JSON.SET', 'big', '$', textOf(Math.ceil(share * VALUES_MAX))]);

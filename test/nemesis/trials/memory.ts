@@ -2,7 +2,7 @@
  * Every family of commands, at growing sizes up to past its limit, at `piazza-server`s on small machines (`../memory`).
  *
  *   npm run nemesis -- memory [--seed N] [--mib 512] [--machines 1] [--clients 1] [--full-indexes] [--partitions 1]
- *                             [--series 2] [--commands 99] [--only PATTERN] [--node PATH]
+ *                             [--series 2] [--commands 99] [--only PATTERN] [--node PATH] [--verbose]
  *
  * No server may die, and each must take a write after every input. `--series` are chosen from each family, and
  * `--commands` for each large value. TEST_DIST names another build.
@@ -23,6 +23,7 @@ const { values } = parseArgs({
     series: { type: 'string', default: '2' },
     commands: { type: 'string', default: '99' },
     only: { type: 'string' },
+    verbose: { type: 'boolean', default: false },
     node: { type: 'string' },
   },
 });
@@ -34,6 +35,7 @@ const trial = new MemoryTrial({
   clients: wholeOf('clients', values.clients),
   hasFullIndexes: values['full-indexes'],
   node: values.node,
+  tell: values.verbose ? console.log : undefined,
   options: ['--partitions', values.partitions],
 });
 const chosen = seriesOf(trial.random, {
@@ -45,12 +47,11 @@ const chosen = seriesOf(trial.random, {
 let failures = 0;
 for (const series of chosen) {
   const began = Date.now();
-  const { title, outcomes, peakBytes, refusals, failure } = await trial.run(series);
+  const { title, outcomes, peakBytes, failure } = await trial.run(series);
   const figures = `${Math.round((Date.now() - began) / 1_000)} s, ${Math.round(peakBytes / 2 ** 20)} MiB`;
   console.log(
     `${failure === undefined ? 'ok' : 'FAILED'} (${figures}; ${[...outcomes].join(', ')}) ${title}`,
   );
-  for (const [error, share] of refusals) console.log(`    from ${share.toFixed(3)}: ${error}`);
   if (failure === undefined) continue;
   failures += 1;
   console.log(failure.replaceAll(/^/gm, '    '));
