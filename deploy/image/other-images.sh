@@ -19,6 +19,7 @@ directive() {
 read_variable() {
   eval "value=\${$1-} file=\${$1_FILE-}"
   [ -z "$file" ] || value=$(cat "$file") || refuse "$1_FILE: $file cannot be read"
+  case $1 in *_PASSWORD) [ -z "$file" ] || [ -n "$value" ] || refuse "$1_FILE: $file is empty" ;; esac
 }
 
 # Whether REDIS_$1 or VALKEY_$1 is set. If so, `name` says which, and `value` is its value.
@@ -104,8 +105,13 @@ follow_bitnami() {
   if has MASTER_SET || has PRIMARY_SET; then refuse "$name: not supported: every Piazza is a Sentinel already"; fi
   before=$lines
   for flavour in redis valkey; do include "$root/opt/bitnami/$flavour/mounted-etc/$flavour.conf"; done
-  # As in Bitnami's images, a file in mounted-etc replaces the variables.
-  [ "$lines" = "$before" ] || return 0
+  # As in Bitnami's images, a file in mounted-etc replaces the variables. But a password holds unless the file has one.
+  if [ "$lines" != "$before" ]; then
+    mounted=${lines#"$before"} lines=$before
+    if has PASSWORD || has ACLFILE; then follow_access; fi
+    lines=$lines$mounted
+    return 0
+  fi
   if has REPLICATION_MODE && [ "$value" != master ] && [ "$value" != primary ]; then
     refuse "$name=$value: not supported: $servers"
   fi

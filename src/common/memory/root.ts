@@ -73,8 +73,8 @@ export class MemoryRoot {
   readonly #collectionMark: Measurement;
   /** No garbage is collected until then, because the last collection has left too much. */
   #pausedUntil = -Infinity;
-  /** Whether other work was the cause of the last failure. */
-  #isCrowded = false;
+  /** What the last refused work would have brought the heap and the buffers to. Undefined if the pause refused it. */
+  #wantedBytes: number | undefined;
 
   constructor(limit: MemoryUse, gauge: Gauge) {
     this.refusalMark = markOf(limit, HEADROOM.refusal);
@@ -84,21 +84,28 @@ export class MemoryRoot {
 
   fits(more: MemoryUse): boolean {
     if (isWithin(this.#collectionMark, this.gauge.read(), more)) return true;
-    if (!isWithin(this.refusalMark, UNUSED, more) || this.gauge.now() < this.#pausedUntil) return false;
-    return isWithin(this.refusalMark, this.#collect(), more);
+    const mayFit = isWithin(this.refusalMark, UNUSED, more);
+    this.#wantedBytes = mayFit ? undefined : Infinity;
+    if (!mayFit || this.gauge.now() < this.#pausedUntil) return false;
+    const used = this.#collect();
+    this.#wantedBytes = used.bytes + more.bytes;
+    return isWithin(this.refusalMark, used, more);
   }
 
   /**
-   * The error for work that did not fit, and has let go of all its memory but `own`. The work is too large, unless
-   * others hold more than half of the heap that is allowed, or two thirds of all memory that is.
+   * The error for work that did not fit, and has let go of all its memory but `own`. The work is too large if it took a
+   * good part of the memory itself, while others hold at most half of the heap and two thirds of all that is allowed.
    */
   failureAfter(own = NOTHING): Failure {
-    if (this.#isCrowded && this.gauge.now() < this.#pausedUntil) return CROWDED;
-    const { heapBytes, bytes, residentBytes } = this.refusalMark;
-    const usual = { heapBytes: heapBytes / 2, bytes: (2 * bytes) / 3, residentBytes };
+    const wantedBytes = this.#wantedBytes;
+    if (wantedBytes === undefined) return CROWDED;
+    if (wantedBytes === Infinity) return TOO_LARGE;
+    const { heapBytes, bytes } = this.refusalMark;
+    const used = this.#collect();
+    const isLarge = wantedBytes - used.bytes + own.bytes >= Math.min(heapBytes, bytes) / 4;
+    const usual = { heapBytes: heapBytes / 2, bytes: (2 * bytes) / 3, residentBytes: Infinity };
     const lessOwn = { heapBytes: -own.heapBytes, bytes: -own.bytes };
-    this.#isCrowded = !isWithin(usual, this.#collect(), lessOwn);
-    return this.#isCrowded ? CROWDED : TOO_LARGE;
+    return isLarge && isWithin(usual, used, lessOwn) ? TOO_LARGE : CROWDED;
   }
 
   #collect(): Measurement {
@@ -107,7 +114,6 @@ export class MemoryRoot {
     gauge.collectGarbage();
     const used = gauge.read();
     const ended = gauge.now();
-    this.#isCrowded = false;
     this.#pausedUntil = isWithin(this.refusalMark, used) ? ended : ended + PAUSE_FACTOR * (ended - began);
     return used;
   }

@@ -6,7 +6,7 @@
  * mean that the change was or may have been committed, and so become UNCERTAIN errors. Servers of all versions
  * recognize these reasons by their first words, which must not change.
  */
-import { uncertain } from '../fault.ts';
+import { uncertain, isShortage } from '../fault.ts';
 import { Failure } from '../reply.ts';
 
 /** The leader stopped or was deposed while it was running the command. */
@@ -27,6 +27,8 @@ const VETO_UNHEARD = /^\S+ did not answer$/;
 export function orderErrorOf(reason: string): Failure {
   if (reason.startsWith(LEADER_STOPS) || reason.startsWith(LEADER_GONE))
     return uncertain('unconfirmed', 'the leader has stopped or changed before it answered');
+  // The leader has had no memory to compile a library. No reason begins with a user's words.
+  if (reason.startsWith('LIMIT ')) return new Failure(reason, isShortage(reason) ? 'shortage' : 'limit');
   const isOpen = reason.startsWith(LEADER_SILENT) || UNHEARD.test(reason) || VETO_UNHEARD.test(reason);
   return isOpen ? uncertain('unconfirmed', reason) : new Failure(`ERR ${reason}`);
 }

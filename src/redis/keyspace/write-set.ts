@@ -22,7 +22,7 @@
  *   2. No effect puts an already expired value. The key is deleted instead, if it exists (but see `isFromSource`).
  *   3. No effect puts an empty collection, unless its type has `keepsEmpty`.
  */
-import { noteWork, draw } from '../../common/memory/drawing.ts';
+import { noteWork, draw, MEASURED_BYTES } from '../../common/memory/drawing.ts';
 import { type DatabaseMap, FLUSH_KEY, UNSWAPPED } from './database-map.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import type { Collection } from '../types/collection.ts';
@@ -362,7 +362,8 @@ export class WriteSet implements Data, ReadView {
     const effect = this.#effects?.get(key);
     if (effect !== undefined) return effect.kind === 'put' ? effect : undefined;
     const found = this.#readView.find(key);
-    draw(found?.value.length ?? 0);
+    // One look at a value is never measured, so that a full server can delete it. What keeps the value draws all of it.
+    draw(Math.min(found?.value.length ?? 0, MEASURED_BYTES / 2));
     if (found === undefined || !isGone(found, this.expiredUpTo)) return found;
     (this.#expired ??= new KeyMap<Key>()).set(key, key);
     return undefined;

@@ -10,6 +10,7 @@
  *     l         the last serial number
  *     w         the weight of all indexes and aliases, an estimate of their memory use
  */
+import { shareOfMemory } from '../../common/memory/limits.ts';
 import { fault } from '../../common/fault.ts';
 import { databaseOf, INDEXES, type Key, keyElsewhere, nameOf } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -41,10 +42,11 @@ export const NAME_BYTES_MAX = 1_000;
 
 /**
  * The maximum total weight of the catalog, enough for about 10,000 indexes of eight fields. Every replica keeps all
- * definitions parsed, with an empty index for each field. This takes up to six times their weight in bytes, which does
- * not count towards --index-memory.
+ * definitions parsed, with an empty index for each field. That does not count towards --index-memory, so on a small
+ * server the catalog is limited to a share of the memory.
  */
 const WEIGHT_MAX = 32 << 20;
+const BYTES_A_WEIGHT = 8;
 const RECORD_WEIGHT = 1_024;
 const FIELD_WEIGHT = 256;
 /** A compiled FILTER is much larger than its text. */
@@ -136,7 +138,7 @@ function assignSerial(writeSet: WriteSet, name: string): void {
 
 function addWeight(writeSet: WriteSet, more: number): void {
   const weight = numberIn(writeSet.find(WEIGHT_KEY)?.value) + more;
-  if (more > 0 && weight > WEIGHT_MAX) throw FULL;
+  if (more > 0 && weight > Math.min(WEIGHT_MAX, shareOfMemory() / BYTES_A_WEIGHT)) throw FULL;
   if (weight > 0) writeSet.set(WEIGHT_KEY, Buffer.from(`${weight}`));
   else for (const key of [WEIGHT_KEY, LAST_SERIAL_KEY]) writeSet.delete(key);
 }

@@ -7,6 +7,7 @@
  *
  * Invariant: a key has a note if and only if one of its fields has an expiry time.
  */
+import { isLimit } from '../../common/fault.ts';
 import { databaseOf, fieldNoteOf, hashOfNote, isHidden, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure } from '../../common/reply.ts';
@@ -48,6 +49,8 @@ export function removeFields(writeSet: WriteSet, note: Key, budget: number): num
     return cost;
   };
   const cost = runOn(writeSet, { kind: 'write', write }, []);
+  if (cost instanceof Failure && isLimit(cost) && budget > 1) return removeFields(writeSet, note, 1);
+  if (cost instanceof Failure && cost.kind === 'shortage') return 1;
   // The note of a damaged hash is removed like any key that has expired, or the sweep would come back to it for ever.
   if (cost instanceof Failure || cost === 0) writeSet.find(note);
   return typeof cost === 'number' ? Math.max(1, cost) : 1;

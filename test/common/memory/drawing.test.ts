@@ -37,6 +37,43 @@ describe('a slave without free memory', () => {
     });
   });
 
+  it('deletes a long string', () => {
+    const slave = slaveWith(`SET s ${'a'.repeat(2 * MIB)}`);
+    expect(whileFull(() => slave.say('DEL s'))).to.deep.equal([':1']);
+  });
+
+  it("never skips a cursor's page", () => {
+    const texts = ['a', 'b'].map((letter) => `HSET ${letter} t ${letter.repeat(2 * MIB)}`);
+    const slave = slaveWith('FT.CREATE i SCHEMA n NUMERIC', 'HSET 0 t 0', ...texts);
+    const [first = ''] = slave.say('FT.AGGREGATE i * LOAD 1 @t SORTBY 1 @t WITHCURSOR COUNT 1');
+    const read = `FT.CURSOR READ i ${first.split(':').at(-1)}`;
+    const [refused = ''] = withMemory((memory) => {
+      // The memory runs out at the last moment at which it is measured.
+      memory.liveBufferBytes = 697 * MIB;
+      memory.growthBytes = MIB;
+      return slave.say(read);
+    });
+    const [next = ''] = slave.say(read);
+    expect(refused.includes('aaa') || /aaa|Cursor not found/.test(next)).to.equal(true);
+  });
+
+  it('removes expired fields when it has memory again', () => {
+    const slave = slaveWith(
+      `HSETEX h PX 10 FIELDS 1 a ${'a'.repeat(2 * MIB)}`,
+      `HSET h b ${'b'.repeat(2 * MIB)}`,
+    );
+    const passSeconds = (): void => {
+      for (let turn = 0; turn < 50; turn += 1) {
+        slave.slave.bench.wait(100);
+        slave.turn();
+      }
+    };
+    const usage = (): number => Number(slave.say('MEMORY USAGE h')[0]?.slice(1));
+    whileFull(passSeconds);
+    passSeconds();
+    expect(usage()).to.be.within(2 * MIB, 3 * MIB);
+  });
+
   it('undoes the whole transaction', () => {
     const slave = slaveWith();
     const replies = whileFull(() => slave.say('MULTI', 'INCR n', 'JSON.NUMINCRBY j $[*] 1', 'DEL j', 'EXEC'));
@@ -92,6 +129,12 @@ describe('a document with many indexed values', () => {
     const [, found, info] = slave.say(CREATE, FOUND, 'FT.INFO i');
     expect(found).to.equal('*2 :1 small');
     expect(info).to.contain('may take a quarter of the memory');
+  });
+
+  it('has no index if the definitions would exceed their share of the memory', () => {
+    const slave = slaveWith();
+    limitMemoryTo(MIB / 32);
+    expect(slave.say(CREATE)[0]).to.match(/^-LIMIT there are too many indexes/);
   });
 
   it('is never left out in silence because other work holds the memory', () => {

@@ -52,9 +52,20 @@ describe('the root of the memory account', () => {
   });
 
   it("does not take a command's own arguments for other work", () => {
-    const { root } = memoryWith({ liveHeapBytes: 200 * MIB });
-    const kinds = [0, 150 * MIB].map((own) => root.failureAfter({ heapBytes: own, bytes: own }).kind);
+    const kinds = [0, 150 * MIB].map((own) => {
+      const { root } = memoryWith({ liveHeapBytes: 200 * MIB });
+      expect(root.fits({ heapBytes: 200 * MIB, bytes: 200 * MIB })).to.equal(false);
+      return root.failureAfter({ heapBytes: own, bytes: own }).kind;
+    });
     expect(kinds).to.deep.equal(['shortage', 'limit']);
+  });
+
+  it('calls no work too large that it has refused during a pause, or that was small', () => {
+    const paused = memoryWith({ liveHeapBytes: 400 * MIB });
+    expect(paused.root.fits(NOTHING)).to.equal(false);
+    Object.assign(paused, { liveHeapBytes: 20 * MIB, garbageBytes: 380 * MIB });
+    for (const { root } of [paused, memoryWith({ otherBytes: 849 * MIB })])
+      expect([root.fits(buffers(2)), root.failureAfter().kind]).to.deep.equal([false, 'shortage']);
   });
 
   it('takes the limit of the old generation from the last flag that sets it', () => {

@@ -59,7 +59,7 @@ const CLEANUP = inputOf(
 /** Errors of a server that has a fault, or has been absent. */
 const FAULT = /internal error|hung or ran out|^CLUSTERDOWN|^UNCERTAIN (?!unconfirmed)|^TRYAGAIN/;
 
-const EMPTY_INDEXES = 9_000;
+const EMPTY_INDEXES_A_MIB = 4;
 const SAMPLE_MS = 20;
 
 export function seriesOf(random: Prng, { series, commands, only }: Choice): readonly Series[] {
@@ -170,7 +170,7 @@ export class MemoryTrial {
 /** Thousands of empty indexes, which fill the heap, and one whose texts take most of `--index-memory`. */
 function fillingOf(mib: number): readonly Input[] {
   const empty = times(
-    EMPTY_INDEXES,
+    mib * EMPTY_INDEXES_A_MIB,
     (at) => `FT.CREATE e${at} PREFIX 1 e${at}: SCHEMA t TEXT g TAG n NUMERIC`,
   );
   const text = 'a'.repeat(10_000);

@@ -188,6 +188,8 @@ describe('the entry point of the image', () => {
     expect([setupOf().redis.requirepass, configOf().port]).to.deep.equal(['override', 7000]);
     put('opt/bitnami/redis/mounted-etc/redis.conf', 'requirepass whole\n');
     expect([setupOf().redis.requirepass, configOf().port]).to.deep.equal(['whole', 6379]);
+    put('opt/bitnami/redis/mounted-etc/redis.conf', 'maxclients 99\n');
+    expect(setupOf().redis.requirepass).to.equal('variable');
   });
 
   it('refuses to start with a variable that it cannot follow, and names it', () => {
@@ -198,6 +200,7 @@ describe('the entry point of the image', () => {
       { REDIS_MASTER_SET: 'mymaster' },
       { REDIS_TLS_CA_DIR: '/certs', REDIS_TLS_ENABLED: 'yes' },
       { REDIS_PASSWORD_FILE: at('missing') },
+      { REDIS_PASSWORD_FILE: put('empty', ''), REDIS_PASSWORD: 'a' },
       { REDIS_PASSWORD: 'a', VALKEY_PASSWORD: 'b' },
       { REDIS_ACLFILE: at('users.acl'), PIAZZA_PASSWORD: 'a' },
       { ALLOW_EMPTY_PASSWORD: 'no' },

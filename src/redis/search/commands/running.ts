@@ -2,7 +2,7 @@
  * Runs a search job. If the caller can resume the job with a later request (`Call.step` is set), it runs for one time
  * slice. Otherwise, as in a transaction or script, it runs to completion, within the script time limit.
  */
-import { draw, MEASURED_BYTES } from '../../../common/memory/drawing.ts';
+import { draw, MEASURED_BYTES, endRefusable } from '../../../common/memory/drawing.ts';
 import { fault } from '../../../common/fault.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { below } from '../../../common/util/prng.ts';
@@ -55,6 +55,8 @@ export function runJob({ step, host: { state }, writeSet }: Call, job: Job, prog
       const nowMs = state.clock();
       return nowMs > job.deadline || isLate(nowMs);
     });
+    // A cursor has moved on, or the job is kept, and neither can be undone. The job's account has bounded its reply.
+    if (!writeSet.isPart && writeSet.writtenBytes === 0) endRefusable();
     if (done === true) return value;
     if (state.clock() > job.deadline) throw TIMED_OUT;
     if (step === undefined) throw TOO_SLOW;
