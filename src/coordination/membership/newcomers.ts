@@ -37,8 +37,8 @@ export interface Newcomers {
   readonly told: Map<SlaveId, string>;
   /** Known slaves that have tried to register from another slave's address. */
   readonly movers: Set<SlaveId>;
-  /** For a known slave, the last process that has claimed its store from another address, and since when (I2). */
-  readonly rivals: Map<SlaveId, { readonly nonce: string; readonly since: Instant }>;
+  /** Since when each process has claimed a known slave's store from another address, by slave and nonce (I2). */
+  readonly rivals: Map<string, Instant>;
 }
 
 export const noNewcomers = (): Newcomers => ({
@@ -117,15 +117,15 @@ export function isNews({ told }: Newcomers, slave: SlaveId, why: string): boolea
 
 /** Records that a process claims a known slave's store from another address. Returns since when it does. */
 export function rivalSince({ rivals }: Newcomers, slave: SlaveId, nonce: string, now: Instant): Instant {
-  const known = rivals.get(slave);
-  if (known?.nonce === nonce) return known.since;
-  keep(rivals, slave, { nonce, since: now });
-  return now;
+  const rival = `${slave} ${nonce}`;
+  const since = rivals.get(rival) ?? now;
+  keep(rivals, rival, since);
+  return since;
 }
 
-function keep<Value>(kept: Map<SlaveId, Value>, slave: SlaveId, value: Value): void {
-  kept.delete(slave);
-  kept.set(slave, value);
+function keep<Name, Value>(kept: Map<Name, Value>, name: Name, value: Value): void {
+  kept.delete(name);
+  kept.set(name, value);
   const [oldest] = kept.keys();
   if (kept.size > KEPT_MAX && oldest !== undefined) kept.delete(oldest);
 }

@@ -171,6 +171,21 @@ describe('a start of a slave (I2)', () => {
     expect(bench.journal.slaves[0]?.host).to.equal('other');
   });
 
+  it('that is later, at another address, is refused for good while the earlier one is heard, also beside a second clone', () => {
+    const bench = known();
+    const areFinal = (): (boolean | undefined)[] =>
+      [CLONE, { host: 'third', boot: { count: 4, nonce: 'second clone' } }].map((clone) => {
+        bench.register('a', clone);
+        return bench.lastSent('a', 'refused').isFinal;
+      });
+    expect(areFinal()).to.deep.equal([false, false]);
+    for (let ms = 0; ms <= SETTINGS.windowMs; ms += SETTINGS.heartbeatMs) {
+      bench.wait(SETTINGS.heartbeatMs);
+      bench.beat('a');
+    }
+    expect(areFinal()).to.deep.equal([true, true]);
+  });
+
   it('that is later, at another address, need not wait if it is the one slave of its server', () => {
     const policy = { rejoinGraceMs: 0, handBackGraceMs: 0, hasOneSlave: true };
     const bench = new CoordinatorBench({ disk: known().disk, policy });
