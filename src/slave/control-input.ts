@@ -184,9 +184,8 @@ function tellWhatIs(state: State): void {
   const { out } = state.host;
   if (state.usersVersion !== undefined) out.tell({ kind: 'users-heard', version: state.usersVersion });
   if (state.stopRequest !== undefined) out.tell({ kind: state.stopRequest });
-  const { untold } = state.quarantine;
+  const untold = state.quarantine.takeUntold();
   if (untold !== undefined) out.tell({ kind: 'fatal-command', command: untold });
-  state.quarantine.untold = undefined;
   const open = replicasOf(state).filter(isOpen);
   if (state.host.protocol.elections !== undefined) {
     for (const { partition, configuration } of open) out.elected.push({ partition, configuration });

@@ -18,6 +18,7 @@ import { isPartition, replicaAt, replicasOf, type State } from './state.ts';
 
 export function onPeerOpened(state: State, slave: SlaveId, store: StoreId): void {
   state.links.set(slave, store);
+  state.quarantine.linkedOnce.add(slave);
   state.health.links.delete(slave);
   forgetRolls(state.host, slave);
   for (const replica of replicasOf(state)) {

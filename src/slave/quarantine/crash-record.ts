@@ -18,6 +18,13 @@ export interface Evidence {
   readonly isOutOfMemory: boolean;
 }
 
+/** The end of a process that did not stop cleanly. */
+export interface Crash {
+  readonly evidence: Evidence | undefined;
+  /** When the evidence was written, on the wall clock. */
+  readonly at?: number | undefined;
+}
+
 /** How long a command is refused. */
 export interface Term {
   readonly command: number;
@@ -29,7 +36,7 @@ export interface Term {
 export interface CrashRecord {
   /** The crashes since the last clean stop, or the last long run. */
   readonly crashes: number;
-  /** The work that this slave has last died in, and how often in a row, without finishing it in between. */
+  /** The work that this slave has last died in, and how often in a row. */
   readonly suspect?: { readonly work: Work; readonly deaths: number } | undefined;
   /** Also the terms that have ended lately, since a command's next term is longer. */
   readonly terms: readonly Term[];

@@ -2,6 +2,7 @@
  * The bytes of the file `running`. It has two slots, so that two threads can write without a lock: the first for the
  * heartbeat thread, the second for the main thread's traces.
  *
+ *     file   f64 memory that the process has │ slot │ slot
  *     slot   u32 checksum of the rest │ u8 out of memory │ u8 is document │ u32 fingerprint, or length of the key │ key
  */
 import type { Key } from '../../common/ids.ts';
@@ -12,7 +13,18 @@ const AT = { rest: 4, isOutOfMemory: 4, isDocument: 5, number: 6, key: 10 };
 
 /** Room for the longest key. */
 export const SLOT_BYTES = 68 << 10;
-export const SLOT_AT = { watched: 0, traced: SLOT_BYTES } as const;
+const HEADER_BYTES = 8;
+export const SLOT_AT = { watched: HEADER_BYTES, traced: HEADER_BYTES + SLOT_BYTES } as const;
+
+export function encodeHeader(memoryBytes: number): Buffer {
+  const bytes = Buffer.alloc(HEADER_BYTES);
+  bytes.writeDoubleBE(memoryBytes);
+  return bytes;
+}
+
+/** Undefined if the header was never written. */
+export const memoryBytesIn = (file: Buffer): number | undefined =>
+  file.length < HEADER_BYTES ? undefined : file.readDoubleBE() || undefined;
 
 export function encodeEvidence({ work, isOutOfMemory }: Evidence): Buffer {
   const key = isDocument(work) ? work : '';
@@ -27,7 +39,7 @@ export function encodeEvidence({ work, isOutOfMemory }: Evidence): Buffer {
 
 /** A trace is exact, but only the heartbeat thread knows whether memory had run out. */
 export function evidenceIn(file: Buffer): Evidence | undefined {
-  const watched = decodeSlot(file.subarray(SLOT_AT.watched, SLOT_BYTES));
+  const watched = decodeSlot(file.subarray(SLOT_AT.watched, SLOT_AT.traced));
   return watched?.isOutOfMemory === true ? watched : (decodeSlot(file.subarray(SLOT_AT.traced)) ?? watched);
 }
 

@@ -24,14 +24,16 @@ export interface Baseline extends MemoryFigures {
 export interface MemorySample {
   readonly work: Work;
   readonly bytes: number;
-  readonly isLate: boolean;
   readonly baseline: Baseline;
 }
 
-/** Memory is nearly exhausted from these shares of its limits on. They are above what the memory account grants. */
-const EXHAUSTED = { heap: 0.8, process: 0.85 };
+/**
+ * Memory is nearly exhausted if less than these shares of its limits are free, which is less than the memory account
+ * keeps free (`common/memory/root.ts`). As there, the share of the process is one of at most `baseBytesMax`.
+ */
+const FREE = { heap: 0.2, process: 0.1, baseBytesMax: 5 * 2 ** 30 };
 
-/** In memory that was nearly exhausted before, work must stall the loop, or add this share of the heap's limit. */
+/** Work is to blame only if it has itself added this share of the heap's limit. */
 const GROWTH_SHARE_MIN = 1 / 16;
 
 interface Growth {
@@ -39,15 +41,15 @@ interface Growth {
   readonly bytes: number;
 }
 
-const NO_GROWTH: Growth = { work: NO_WORK, bytes: -Infinity };
+const NO_GROWTH: Growth = { work: NO_WORK, bytes: 0 };
 
 export class MemoryWatch {
   /** It stays until the main loop turns, since the work's reply and log entry need memory, too. */
   culprit: Work = NO_WORK;
   readonly #limits: MemoryFigures;
   #number: number | undefined;
-  #lastBytes = 0;
-  #last = NO_GROWTH;
+  /** The first sample of the running work. Growth before it may be that of any other work, or of none. */
+  #first: MemorySample | undefined;
   /** The work under which memory has grown most since the baseline. */
   #heaviest = NO_GROWTH;
 
@@ -58,32 +60,30 @@ export class MemoryWatch {
   look(sample: MemorySample): void {
     const { work, bytes, baseline } = sample;
     if (baseline.number !== this.#number) this.#beginTurn(baseline);
-    this.#last = { work, bytes: bytes - this.#lastBytes + (work === this.#last.work ? this.#last.bytes : 0) };
-    this.#lastBytes = bytes;
-    if (work !== NO_WORK && this.#last.bytes > this.#heaviest.bytes) this.#heaviest = this.#last;
-    if (this.#isExhausted(sample) && this.#isCause(sample)) this.culprit = this.#heaviest.work;
+    if (this.#first?.work !== work) this.#first = sample;
+    const grown = bytes - this.#first.bytes;
+    if (work !== NO_WORK && grown > this.#heaviest.bytes) this.#heaviest = { work, bytes: grown };
+    if (this.#isExhausted(sample)) this.culprit = this.#causeOf(sample) ?? this.culprit;
   }
 
-  #beginTurn({ number, bytes }: Baseline): void {
+  #beginTurn({ number }: Baseline): void {
     this.#number = number;
-    this.#lastBytes = bytes;
-    this.#last = this.#heaviest = NO_GROWTH;
+    this.#first = undefined;
+    this.#heaviest = NO_GROWTH;
     this.culprit = NO_WORK;
   }
 
   #isExhausted({ bytes, baseline }: MemorySample): boolean {
+    const limits = this.#limits;
     return (
-      baseline.heapBytes + bytes - baseline.bytes >= EXHAUSTED.heap * this.#limits.heapBytes ||
-      bytes >= EXHAUSTED.process * this.#limits.bytes
+      baseline.heapBytes + bytes - baseline.bytes >= (1 - FREE.heap) * limits.heapBytes ||
+      bytes >= limits.bytes - FREE.process * Math.min(limits.bytes, FREE.baseBytesMax)
     );
   }
 
   /** A build can exhaust the memory with many small documents. In a crash loop, the last of them takes the blame. */
-  #isCause({ bytes, baseline, isLate }: MemorySample): boolean {
-    return (
-      isLate ||
-      bytes - baseline.bytes >= GROWTH_SHARE_MIN * this.#limits.heapBytes ||
-      (baseline.isCrashLoop && isDocument(this.#heaviest.work))
-    );
+  #causeOf({ work, bytes, baseline }: MemorySample): Work | undefined {
+    if (this.#heaviest.bytes >= GROWTH_SHARE_MIN * this.#limits.heapBytes) return this.#heaviest.work;
+    return baseline.isCrashLoop && isDocument(work) && bytes > baseline.bytes ? work : undefined;
   }
 }

@@ -12,14 +12,7 @@
 import type { Key, SlaveId } from '../../common/ids.ts';
 import type { Suspect } from '../../common/message/control.ts';
 import { after, type Instant, LONG_AGO } from '../../common/time.ts';
-import {
-  afterCrash,
-  type CrashRecord,
-  type Evidence,
-  isDocument,
-  NO_WORK,
-  type Work,
-} from './crash-record.ts';
+import { afterCrash, type Crash, type CrashRecord, isDocument, NO_WORK, type Work } from './crash-record.ts';
 
 /** Where a slave leaves what must survive its process. */
 export interface CrashNotes {
@@ -50,14 +43,14 @@ const SUSPICION_MS = 10_000;
 /** A slave that stays up for this long, and has built its indexes, is not in a crash loop. */
 const STABLE_MS = 300_000;
 
-const TRACED_FROM_CRASHES = 2;
+const LOOP_FROM_CRASHES = 2;
 
 export class Quarantine {
   /** False while there is nothing to refuse, trace or review, which is all that a command then has to ask. */
   isActive = false;
   readonly documents = new Set<Key>();
-  /** The command that this slave's last process has died of, until the coordination server is told. */
-  untold: number | undefined;
+  /** The slaves to which this process has ever had a link. A link that was never open says nothing about a death. */
+  readonly linkedOnce = new Set<SlaveId>();
   /** The end of the log at the start. Until that is committed, a missing document may yet appear. */
   recoveredSeq: number | undefined;
   /** Whether the files of a Redis are being loaded. A load that begins again deletes all keys, and brings them back. */
@@ -65,24 +58,30 @@ export class Quarantine {
   readonly #clocks: Clocks;
   readonly #terms = new Map<number, { readonly ms: number; readonly until: Instant }>();
   #notes: CrashNotes | undefined;
+  /** The command that this slave's last process has died of, until the coordination server is told. */
+  #untold: { readonly command: number; readonly until: Instant } | undefined;
   #crashes = 0;
   #suspect: CrashRecord['suspect'];
   #stableAt: Instant = LONG_AGO;
   #elsewhere: { readonly suspects: readonly Suspect[]; readonly until: Instant } | undefined;
   #command: number = NO_WORK;
-  #document: Key | undefined;
+  #isIndexing = false;
 
   /** `clocks` always has the time of the current step. */
   constructor(clocks: Clocks) {
     this.#clocks = clocks;
   }
 
+  get isInCrashLoop(): boolean {
+    return this.#crashes >= LOOP_FROM_CRASHES;
+  }
+
   get isTracing(): boolean {
-    return this.#crashes >= TRACED_FROM_CRASHES || this.#suspect !== undefined;
+    return this.isInCrashLoop || this.#suspect !== undefined;
   }
 
   /** Takes over from the last process. `crash` is given unless it stopped cleanly. Returns the work that it died of. */
-  restore(notes: CrashNotes, kept: CrashRecord, crash?: { readonly evidence: Evidence | undefined }): Work {
+  restore(notes: CrashNotes, kept: CrashRecord, crash?: Crash): Work {
     const { now, wall } = this.#clocks;
     const { record, fatal = NO_WORK } =
       crash === undefined
@@ -95,10 +94,23 @@ export class Quarantine {
       this.#terms.set(command, { ms, until: after(now, Math.min(ms, until - wall)) });
     for (const key of [...record.documents, fatal].filter(isDocument).slice(-QUARANTINED_MAX))
       this.documents.add(key);
-    if (!isDocument(fatal) && fatal !== NO_WORK) this.refuse((this.untold = fatal));
+    if (!isDocument(fatal) && fatal !== NO_WORK) {
+      this.refuse(fatal);
+      this.#untold = { command: fatal, until: after(now, (crash?.at ?? wall) + TERM.firstMs - wall) };
+    }
     this.#notes = notes;
     this.#keep();
     return fatal;
+  }
+
+  /**
+   * The command that the last process has died of, once. It is kept back when the other slaves' term for that death may
+   * have ended, since they would count the report as a further death.
+   */
+  takeUntold(): number | undefined {
+    const untold = this.#untold;
+    this.#untold = undefined;
+    return untold !== undefined && this.#clocks.now < untold.until ? untold.command : undefined;
   }
 
   /** Begins a term, unless one is running: several sources report the same death. */
@@ -138,7 +150,7 @@ export class Quarantine {
     const { now } = this.#clocks;
     if (this.#elsewhere !== undefined && now >= this.#elsewhere.until) this.hear([]);
     for (const { slave, command } of this.#elsewhere?.suspects ?? [])
-      if (!isLinked(slave)) this.refuse(command);
+      if (!isLinked(slave) && this.linkedOnce.has(slave)) this.refuse(command);
     if (now < this.#stableAt || isBuilding) return;
     this.#stableAt = after(now, STABLE_MS);
     const { size } = this.#terms;
@@ -161,18 +173,20 @@ export class Quarantine {
   }
 
   beginDocument(key: Key): void {
-    this.#document = key;
+    this.#isIndexing = true;
     this.#notes?.show(key);
     if (this.isTracing) this.#notes?.trace(key);
   }
 
-  /** A search indexes documents in the middle of its command. `isFinished` is false if the document takes more steps. */
-  endDocument(isFinished: boolean): void {
-    if (this.#document === undefined) return;
+  /**
+   * A search indexes documents in the middle of its command. A document is not acquitted here, since a further step or
+   * another index may yet die of it.
+   */
+  endDocument(): void {
+    if (!this.#isIndexing) return;
     this.#notes?.show(undefined);
     if (this.isTracing) this.#notes?.trace(this.#command);
-    if (isFinished) this.#acquit(this.#document);
-    this.#document = undefined;
+    this.#isIndexing = false;
   }
 
   #acquit(work: Work): void {

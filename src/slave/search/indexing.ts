@@ -94,7 +94,7 @@ function sourceOf(state: State, replica: Replica): IndexSource {
           if (quarantine.documents.has(name)) throw new QuarantinedDocument(name);
           quarantine.beginDocument(name);
         },
-        end: (isFinished) => quarantine.endDocument(isFinished),
+        end: () => quarantine.endDocument(),
       },
     },
     scan: () => committedOf(state, replica).entriesIn(databaseMap.stored(0), 0),

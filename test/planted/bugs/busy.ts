@@ -57,9 +57,7 @@ export const busy: readonly Bug[] = [
     rule: 'B4',
     leavesOut: 'A command that ends a slave and its leader together goes on to the next owner.',
     test: 'test/slave/serving/evaluation.test.ts',
-    edits: [
-      { file: 'src/slave/quarantine/quarantine.ts', find: 'if (!isLinked(slave))', replace: 'if (false)' },
-    ],
+    edits: [{ file: 'src/slave/quarantine/quarantine.ts', find: '!isLinked(slave)', replace: 'false' }],
   },
   {
     name: 'suspect-told-late',
@@ -81,8 +79,19 @@ export const busy: readonly Bug[] = [
     leavesOut: 'Innocent long work is refused after kill -9, though memory was plentiful.',
     test: 'test/slave/quarantine/memory-watch.test.ts',
     edits: [
-      { file: 'src/slave/quarantine/memory-watch.ts', find: 'this.#isExhausted(sample) && ', replace: '' },
+      {
+        file: 'src/slave/quarantine/memory-watch.ts',
+        find: 'if (this.#isExhausted(sample))',
+        replace: 'if (true)',
+      },
     ],
+  },
+  {
+    name: 'bystander-is-blamed',
+    rule: 'B4',
+    leavesOut: 'In a nearly full server, work is blamed that has taken no memory.',
+    test: 'test/slave/quarantine/memory-watch.test.ts',
+    edits: [{ file: 'src/slave/quarantine/memory-watch.ts', find: 'MIN = 1 / 16', replace: 'MIN = 0' }],
   },
   {
     name: 'one-crash-condemns',

@@ -4,6 +4,7 @@ import type { Key } from '../../../src/common/ids.ts';
 import { type Evidence, NO_WORK } from '../../../src/slave/quarantine/crash-record.ts';
 import {
   encodeEvidence,
+  encodeHeader,
   evidenceIn,
   SLOT_AT,
   SLOT_BYTES,
@@ -13,7 +14,7 @@ const NONE = { work: NO_WORK, isOutOfMemory: false };
 const COMMAND = { work: 0xffff_ffff, isOutOfMemory: false };
 
 function fileOf(watched: Evidence, traced: Evidence): Buffer {
-  const file = Buffer.alloc(2 * SLOT_BYTES);
+  const file = Buffer.alloc(SLOT_AT.traced + SLOT_BYTES);
   encodeEvidence(watched).copy(file, SLOT_AT.watched);
   encodeEvidence(traced).copy(file, SLOT_AT.traced);
   return file;
@@ -33,13 +34,17 @@ describe('the file of running work', () => {
   });
 
   it('names nothing if it is empty, cleared, zeroed or torn', () => {
-    const torn = encodeEvidence({ work: 'key' as Key, isOutOfMemory: true });
+    const torn = Buffer.concat([
+      encodeHeader(1),
+      encodeEvidence({ work: 'key' as Key, isOutOfMemory: true }),
+    ]);
+    expect(evidenceIn(torn)?.work).to.equal('key');
     const files = [
       Buffer.alloc(0),
       fileOf(NONE, NONE),
       Buffer.alloc(100),
       torn.subarray(0, -1),
-      Buffer.from(torn).fill(7, 11),
+      Buffer.from(torn).fill(7, SLOT_AT.watched + 11),
     ];
     expect(files.map(evidenceIn)).to.deep.equal(files.map(() => undefined));
   });

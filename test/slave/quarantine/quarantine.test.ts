@@ -66,26 +66,44 @@ describe('the quarantine', () => {
     expect(series).to.deep.equal([NO_WORK, COMMAND, NO_WORK, NO_WORK, DOCUMENT]);
   });
 
-  it('takes no work that is finished between the crashes', () => {
+  it('takes no command that is finished between the crashes', () => {
     for (let round = 0; round < 5; round += 1) {
       expect(machine.crash(COMMAND)).to.equal(NO_WORK);
       machine.quarantine.beginCommand(COMMAND);
       machine.quarantine.endCommand();
     }
+  });
+
+  it('takes no document if the slave has stayed up between the crashes', () => {
     for (let round = 0; round < 5; round += 1) {
       expect(machine.crash(DOCUMENT)).to.equal(NO_WORK);
-      machine.quarantine.beginDocument(DOCUMENT);
-      machine.quarantine.endDocument(true);
+      machine.wait(5 * MINUTE_MS);
     }
   });
 
-  it('counts the crashes in a document of which only the first steps succeed', () => {
+  it('counts the crashes in a document that another index, or a first step, has finished', () => {
     const series = [1, 2, 3].map(() => {
       machine.quarantine.beginDocument(DOCUMENT);
-      machine.quarantine.endDocument(false);
+      machine.quarantine.endDocument();
       return machine.crash(DOCUMENT);
     });
     expect(series.at(-1)).to.equal(DOCUMENT);
+  });
+
+  it('sees no crash loop in one crash', () => {
+    const afterEach = [1, 2].map(() => (machine.crash(DOCUMENT), machine.quarantine.isInCrashLoop));
+    expect(afterEach).to.deep.equal([false, true]);
+  });
+
+  it('reports a fatal command once, and only within a minute of the death', () => {
+    const reportsAfter = (downMs: number, unregisteredMs: number): (number | undefined)[] => {
+      machine.restart({ evidence: { work: COMMAND, isOutOfMemory: true }, at: machine.clocks.wall - downMs });
+      machine.wait(unregisteredMs);
+      return [machine.quarantine.takeUntold(), machine.quarantine.takeUntold()];
+    };
+    expect(reportsAfter(30_000, 29_000)).to.deep.equal([COMMAND, undefined]);
+    expect(reportsAfter(30_000, 30_000)).to.deep.equal([undefined, undefined]);
+    expect(reportsAfter(2 * MINUTE_MS, 0)).to.deep.equal([undefined, undefined]);
   });
 
   it('traces from the second crash on, until the slave has stayed up and built its indexes', () => {
@@ -111,7 +129,16 @@ describe('the quarantine', () => {
   });
 
   describe("of another slave's suspect", () => {
-    beforeEach(() => machine.quarantine.hear([{ slave: slaveId('b'), command: COMMAND }]));
+    beforeEach(() => {
+      machine.quarantine.linkedOnce.add(slaveId('b'));
+      machine.quarantine.hear([{ slave: slaveId('b'), command: COMMAND }]);
+    });
+
+    it('does not begin for a link that was never open', () => {
+      machine.quarantine.hear([{ slave: slaveId('c'), command: COMMAND }]);
+      machine.wait(100, { isLinked: false });
+      expect(termMs()).to.equal(undefined);
+    });
 
     it('begins when the link to that slave closes', () => {
       machine.wait(100);

@@ -4,8 +4,11 @@ import { expect } from 'chai';
 import { slaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
-import type { Write } from '../../../src/redis/keyspace/write-set.ts';
+import { nowhere } from '../../../src/redis/keyspace/nowhere.ts';
+import { NO_TIME } from '../../../src/redis/keyspace/time.ts';
+import { type Write, WriteSet } from '../../../src/redis/keyspace/write-set.ts';
 import { fingerprintOf } from '../../../src/slave/quarantine/fingerprints.ts';
+import { evaluate } from '../../../src/slave/serving/evaluation.ts';
 import { cluster, configuration, K1, K2, type SlaveBench, storeOf } from '../../support/fakes/slave-bench.ts';
 
 describe('a command', () => {
@@ -57,6 +60,17 @@ describe('a command', () => {
     expect([bench.run(`INCR ${K2}`), bench.run(`DECR ${K1}`)]).to.deep.equal(['1', '-1']);
     bench.wait(60_000);
     expect(bench.run(`INCR ${K1}`)).to.equal('0');
+  });
+
+  it('that is refused has not begun, and its error is definite', () => {
+    const request = bench.request(`INCR ${K1}`);
+    bench.control({ kind: 'quarantine', slave: slaveId('b'), command: fingerprint(`INCR ${K1}`) });
+    const run = { kind: 'write', write: () => expect.fail('it has begun') } as const;
+    const reply = evaluate(bench.state, new WriteSet(nowhere(NO_TIME)), run, request);
+    expect(reply).to.include({
+      kind: 'definite',
+      text: 'ERR a slave crashed, hung or ran out of memory while it ran this command, so it is refused for a minute; nothing was done',
+    });
   });
 
   it('of which another slave may die is refused once that slave has gone, with no word from the leader', () => {

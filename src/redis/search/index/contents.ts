@@ -187,7 +187,7 @@ export class Contents {
       const id = this.#idOf(name);
       if (!this.mayExist(id)) this.#refresh(id, name, committed);
     });
-    committed.guard?.end(!this.isStemming);
+    committed.guard?.end();
   }
 
   /** Dequeues the oldest stale key and reindexes it, unless it is queued again further back. */
@@ -200,7 +200,7 @@ export class Contents {
       this.#marks.set(id, this.#marks.at(id) - 1);
       if (this.#marks.at(id) === 0) this.#refresh(id, this.nameOf(id), committed);
     });
-    committed.guard?.end(!this.isStemming);
+    committed.guard?.end();
   }
 
   /**

@@ -8,8 +8,8 @@ import type { ReadView } from '../../keyspace/write-set.ts';
 export interface DocumentGuard {
   /** @throws QuarantinedDocument */
   begin(name: Key): void;
-  /** Follows every step of indexing. `isFinished` is false if the document takes more steps. */
-  end(isFinished: boolean): void;
+  /** Follows every step of indexing. */
+  end(): void;
 }
 
 export interface GuardedView extends ReadView {

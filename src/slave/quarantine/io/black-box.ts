@@ -48,7 +48,7 @@ export class BlackBox {
 
   /** Call this once for each heartbeat, between two pieces of work. */
   measure(): void {
-    this.#shown.showBaseline(memoryInUse(), this.#quarantine.isTracing);
+    this.#shown.showBaseline(memoryInUse(), this.#quarantine.isInCrashLoop);
   }
 
   async close(): Promise<void> {

@@ -14,6 +14,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  statSync,
   writeFileSync,
   writeSync,
 } from 'node:fs';
@@ -25,8 +26,8 @@ import type { Log } from '../../../common/io/log.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { integer, list, number, optional, record, REFUSED, type Shape } from '../../../common/wire/shape.ts';
-import { type CrashRecord, type Evidence, NO_CRASHES, type Term, type Work } from '../crash-record.ts';
-import { encodeEvidence, evidenceIn, SLOT_AT } from '../evidence-codec.ts';
+import { type Crash, type CrashRecord, NO_CRASHES, type Term, type Work } from '../crash-record.ts';
+import { encodeEvidence, encodeHeader, evidenceIn, memoryBytesIn, SLOT_AT } from '../evidence-codec.ts';
 import { QUARANTINED_MAX } from '../quarantine.ts';
 
 const FILE_MODE = 0o600;
@@ -55,7 +56,7 @@ const kept = record<Kept>({
 /** What the last process has left. */
 export interface Remains {
   readonly record: CrashRecord;
-  readonly crash?: { readonly evidence: Evidence | undefined };
+  readonly crash?: Crash;
 }
 
 export class CrashFiles {
@@ -80,13 +81,16 @@ export class CrashFiles {
   read(): Remains {
     const found = this.#try(() => this.#readRecord()) ?? NO_CRASHES;
     if (!existsSync(this.#running)) return { record: found };
-    return { record: found, crash: { evidence: this.#try(() => evidenceIn(readFileSync(this.#running))) } };
+    return { record: found, crash: this.#try(() => this.#readCrash()) ?? { evidence: undefined } };
   }
 
   /** Discards the last process's evidence. Call it after the first `keep`, which has what follows from that. */
   open(): void {
     this.#isStarted = true;
-    this.fd = this.#try(() => openSync(this.#running, 'w', FILE_MODE));
+    this.#try(() => {
+      this.fd = openSync(this.#running, 'w', FILE_MODE);
+      writeSync(this.fd, encodeHeader(this.#memoryBytes));
+    });
   }
 
   trace(running: Work): void {
@@ -118,7 +122,18 @@ export class CrashFiles {
     if (!existsSync(this.#record)) return undefined;
     const found = kept(JSON.parse(readFileSync(this.#record, 'utf8')));
     if (found === REFUSED) throw new Error('its fields are wrong');
-    return this.#memoryBytes > MORE_MEMORY * found.memoryBytes ? { ...found, documents: [] } : found;
+    return this.#hasMoreThan(found.memoryBytes) ? { ...found, suspect: undefined, documents: [] } : found;
+  }
+
+  #readCrash(): Crash {
+    const file = readFileSync(this.#running);
+    const evidence = this.#hasMoreThan(memoryBytesIn(file) ?? Infinity) ? undefined : evidenceIn(file);
+    return { evidence, at: statSync(this.#running).mtimeMs };
+  }
+
+  /** What has ended a process with less memory is tried again. */
+  #hasMoreThan(memoryBytes: number): boolean {
+    return this.#memoryBytes > MORE_MEMORY * memoryBytes;
   }
 
   #textOf(crashes: CrashRecord): string | undefined {

@@ -46,7 +46,7 @@ export class Witness {
     const isWorking = work !== NO_WORK || isLate;
     // Measuring takes system calls, which an idle slave is spared.
     if (baseline !== undefined && (isWorking || this.#isWatching))
-      this.#watch.look({ work, isLate, baseline, bytes: anonymousBytes() });
+      this.#watch.look({ work, baseline, bytes: anonymousBytes() });
     const { culprit } = this.#watch;
     const isOutOfMemory = culprit !== NO_WORK;
     this.#isWatching = isWorking || isOutOfMemory;
