@@ -17,6 +17,8 @@ export interface Series {
   inputsAt(share: number): Iterable<Input>;
   /** Set if the value is stored, which takes long. Then 1 is past the limits of 1 GiB, and is scaled to the machine. */
   readonly isStored?: true;
+  /** Most memory is taken just below a limit on the number of values, which doubling can jump over. */
+  readonly sizesADoubling?: number;
 }
 
 export type Command = string | readonly (string | Buffer)[];
@@ -46,8 +48,9 @@ export const shuffled = <Item>(items: readonly Item[], random: Prng): Item[] =>
     .sort((one, other) => one.place - other.place)
     .map(({ item }) => item);
 
-/** Doubling shares, of which the last is up to a quarter above `last`. */
-export function sharesOf(random: Prng, last: number): readonly number[] {
+/** Growing shares, of which the last is up to a quarter above `last`. */
+export function sharesOf(random: Prng, last: number, sizesADoubling = 1): readonly number[] {
   const factor = last * (1 + random.next() / 4);
-  return [16, 8, 4, 2, 1].map((divisor) => factor / divisor);
+  const count = sizesADoubling === 1 ? 5 : 3 * sizesADoubling;
+  return times(count, (at) => factor / 2 ** ((count - 1 - at) / sizesADoubling));
 }

@@ -103,7 +103,8 @@ export class MemoryTrial {
   /** An input that was refused to all clients is not sent at a larger size, and a refused preparation ends the series. */
   async #grow(series: Series, outcomes: Set<Outcome>): Promise<string | undefined> {
     const isOpen: boolean[] = [];
-    for (const share of sharesOf(this.random, series.isStored ? this.#setup.mib / 1_024 : 1)) {
+    const last = series.isStored ? this.#setup.mib / 1_024 : 1;
+    for (const share of sharesOf(this.random, last, series.sizesADoubling)) {
       let place = 0;
       for (const input of series.inputsAt(share)) {
         if (!input.isPreparation && isOpen[(place += 1)] === false) continue;

@@ -172,16 +172,13 @@ const jsonOf = (values: string): Command => ['JSON.SET', 'big', '$', `{"g":${val
 
 const indexedSeries: readonly Series[] = INDEXED.map(([schema, documentOf]) => ({
   family: 'large indexed documents',
+  sizesADoubling: 3,
   isStored: true,
   name: schema,
   *inputsAt(share) {
     const type = schema.startsWith('$') ? 'JSON' : 'HASH';
     yield preparationOf(`FT.CREATE many ON ${type} PREFIX 1 big SCHEMA ${schema}`);
-    // Most memory is taken just below a limit, so the sizes are closer together here.
-    for (const part of [0.63, 0.8, 1]) {
-      yield preparationOf(documentOf(Math.ceil(part * share * VALUES_MAX)));
-      yield inputOf('FT.SEARCH many * NOCONTENT');
-    }
+    yield preparationOf(documentOf(Math.ceil(share * VALUES_MAX)));
     yield inputOf('FT.SEARCH many *');
     yield inputOf('FT.SEARCH many b HIGHLIGHT SUMMARIZE');
     yield inputOf('FT.AGGREGATE many * LOAD 1 @g APPLY split(@g) AS parts');
@@ -196,6 +193,7 @@ export function valueSeries(random: Prng, commandsMax: number): readonly Series[
     const lines = linesOf(commands);
     return {
       family: 'large JSON documents',
+      sizesADoubling: 3,
       isStored: true,
       name,
       *inputsAt(share) {

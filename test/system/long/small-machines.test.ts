@@ -1,13 +1,18 @@
 /** No input ends a server on a small machine. `npm run nemesis -- memory` sends more series, with any seed. */
+import { existsSync } from 'node:fs';
+
 import { expect } from 'chai';
 
 import { MemoryTrial, seriesOf, type Setup } from '../../nemesis/memory/trial.ts';
 
+/** The image's version of Node.js, whose heap is laid out differently. */
+const NODE_24 = process.env['NODE_24'] ?? '';
+
 const ALONE = { machines: 1, clients: 1, hasFullIndexes: false };
 
-function survives(title: string, setup: Setup, only?: RegExp): void {
-  it(title, async function () {
-    this.timeout(900_000);
+function survives(setup: Setup, only?: RegExp): Mocha.AsyncFunc {
+  return async function () {
+    this.timeout(1_200_000);
     const trial = new MemoryTrial(setup);
     const outcomes = new Set<string>();
     try {
@@ -20,9 +25,18 @@ function survives(title: string, setup: Setup, only?: RegExp): void {
       await trial.stop();
     }
     expect([...outcomes]).to.include.members(['served', 'refused']);
-  });
+  };
 }
 
-describe('servers on small machines', () => {
-  survives('survive every family of commands with 512 MiB', { ...ALONE, seed: 1, mib: 512 });
+describe('servers on small machines survive', () => {
+  it('every family of commands, with 512 MiB', survives({ ...ALONE, seed: 1, mib: 512 }));
+
+  const hasNode24 = existsSync(NODE_24);
+  (hasNode24 ? it : it.skip)(
+    `several clients beside full indexes, with 1 GiB and Node.js 24${hasNode24 ? '' : ' (NODE_24 is not set)'}`,
+    survives(
+      { seed: 2, mib: 1_024, machines: 1, clients: 3, hasFullIndexes: true, node: NODE_24 },
+      /^scripts that allocate|^large JSON documents: numbers|GET of 100 kB$/,
+    ),
+  );
 });

@@ -1,0 +1,104 @@
+/** Inputs that need more memory than a small machine has (V1, V3). */
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import {
+  type PiazzaServer,
+  piazzaServers,
+  removeAll,
+  untilHealthy,
+} from '../../support/processes/piazza-servers.ts';
+import { smallMachine } from '../../support/processes/small-machine.ts';
+
+const arrayOf = (element: string, count: number): string => `[${`${element},`.repeat(count - 1)}${element}]`;
+
+describe('a piazza-server with little memory', function () {
+  this.timeout(180_000);
+  let servers: readonly PiazzaServer[] = [];
+  let clients: Redis[] = [];
+
+  async function start(
+    count: number,
+    prefix: readonly string[],
+    args: readonly string[] = [],
+  ): Promise<void> {
+    servers = piazzaServers(count, args);
+    for (const server of servers) server.prefix = prefix;
+    await Promise.all(servers.map((server) => server.start()));
+    await untilHealthy(servers);
+    clients = servers.map(({ host, port }) => new Redis({ host, port, retryStrategy: () => undefined }));
+  }
+
+  const errorOf = (client: Redis, name: string, ...args: readonly string[]): Promise<string> =>
+    client.call(name, ...args).then(
+      () => 'no error',
+      (error: Error) => error.message,
+    );
+
+  afterEach(async () => {
+    const ended = servers.filter(({ program }) => program.isOver).map(({ program }) => program.tail);
+    for (const client of clients) client.disconnect();
+    await removeAll(servers);
+    expect(ended).to.deep.equal([]);
+  });
+
+  it('leaves a document of 14 MB out of its index, at three machines of 1 GiB', async () => {
+    await start(3, smallMachine(1_024));
+    const [client] = clients;
+    const tags = arrayOf('"a"', 1_800_000);
+    await client.call(
+      'FT.CREATE',
+      ...'j ON JSON PREFIX 1 j: SCHEMA $.g[*] AS g TAG $.h[*] AS h TAG'.split(' '),
+    );
+    await client.call('JSON.SET', 'j:1', '$', `{"g":${tags},"h":${tags}}`);
+    await client.call('JSON.SET', 'j:2', '$', '{"g":["a"]}');
+    for (const one of clients)
+      expect(await one.call('FT.SEARCH', 'j', '@g:{a}', 'NOCONTENT').then(JSON.stringify))
+        .to.contain('j:2')
+        .and.not.contain('j:1');
+    expect(JSON.stringify(await client.call('FT.INFO', 'j'))).to.contain('LIMIT the values');
+    expect(await client.call('JSON.ARRLEN', 'j:1', '.g')).to.equal(1_800_000);
+  });
+
+  it('refuses to increment a million numbers, at each of three machines of 512 MiB', async () => {
+    await start(3, smallMachine(512));
+    await clients[0].call('JSON.SET', 'o', '$', arrayOf('1', 1_000_000));
+    for (const client of clients)
+      expect(await errorOf(client, 'JSON.NUMINCRBY', 'o', '$[*]', '1')).to.match(/^LIMIT (?!temporary)/);
+    expect(await clients[1].call('JSON.GET', 'o', '$[0,-1]')).to.equal('[1,1]');
+    await clients[2].call('JSON.NUMINCRBY', 'o', '$[0:50000]', '1');
+  });
+
+  it('follows a heap of 256 MiB on a large machine', async () => {
+    await start(1, ['env', 'NODE_OPTIONS=--max-old-space-size=256']);
+    await clients[0].call('JSON.SET', 'o', '$', arrayOf('1', 2_000_000));
+    expect(await errorOf(clients[0], 'JSON.NUMINCRBY', 'o', '$[*]', '1')).to.match(/^LIMIT /);
+  });
+
+  it('follows --memory-limit, whatever its heap may take', async () => {
+    await start(1, [], ['--memory-limit', '256mb']);
+    expect((await servers[0].get('/metrics')).text).to.match(/^piazza_memory_limit_bytes.* 268435456$/m);
+    await clients[0].call('JSON.SET', 'o', '$', arrayOf('1', 500_000));
+    expect(await errorOf(clients[0], 'JSON.NUMINCRBY', 'o', '$[*]', '1')).to.match(/^LIMIT /);
+  });
+
+  it('survives paths over a million values beside 9,000 indexes, with 1 GiB', async () => {
+    await start(1, smallMachine(1_024));
+    const [client] = clients;
+    const creations = Array.from({ length: 9_000 }, (_, at) =>
+      client.call('FT.CREATE', ...`e${at} PREFIX 1 e${at}: SCHEMA t TEXT g TAG n NUMERIC`.split(' ')),
+    );
+    await Promise.all(creations);
+    await client.call('JSON.SET', 'r', '$', arrayOf('{"ok":true}', 1_000_000));
+    await client.call(
+      'JSON.SET',
+      'o',
+      '$',
+      `{${Array.from({ length: 2e6 }, (_, at) => `"${at}":1`).join()}}`,
+    );
+    for (const line of ['JSON.SET r $[*].ok false', 'JSON.GET r $..*', 'JSON.NUMINCRBY o $.* 1']) {
+      const [name, ...args] = line.split(' ');
+      expect(await errorOf(client, name, ...args), line).to.match(/^LIMIT |^no error$/);
+    }
+  });
+});
