@@ -12,7 +12,6 @@
  * of its clients before they are counted. Instead of disconnecting that link, the server takes no further commands from
  * it until it has read those answers.
  */
-import { hasRoom } from '../../common/memory/drawing.ts';
 export interface Holder {
   /** Undefined if the client has not logged in. */
   readonly user: unknown;
@@ -75,8 +74,7 @@ export class Holdings<One extends Holder> {
    */
   gathered(bytes: number): void {
     this.#gathered += bytes;
-    if (bytes <= 0) return;
-    const most = allowedOf(this.#limits.processGatheredBytesMax, this.#gathered);
+    const most = this.#limits.processGatheredBytesMax;
     if (this.#gathered <= most) return;
     // A linear scan rather than a sort, since this may run on every socket read.
     let heaviest: One | undefined;
@@ -98,12 +96,12 @@ export class Holdings<One extends Holder> {
   /** Counts new answer bytes, and disconnects clients if too much is unread. */
   answered(bytes: number): void {
     this.#added += bytes;
-    if (this.#added < this.#limits.processUnreadBytesMax / LOOKS) return;
+    const most = this.#limits.processUnreadBytesMax;
+    if (this.#added < most / LOOKS) return;
     this.#added = 0;
     const spared = this.#fullestLink();
     let unread = 0;
     for (const holder of this.#holders) if (holder !== spared) unread += holder.unreadBytes;
-    const most = allowedOf(this.#limits.processUnreadBytesMax, unread);
     if (unread <= most) return;
     for (const holder of this.#byUnread()) {
       if (holder === spared) continue;
@@ -133,10 +131,6 @@ export class Holdings<One extends Holder> {
     return weighed.sort((one, other) => other.weight - one.weight).map(({ holder }) => holder);
   }
 }
-
-/** Clients may hold more than half of their share only while the root of the account has room. */
-const allowedOf = (share: number, held: number): number =>
-  held <= share / 2 || hasRoom(0) ? share : share / 2;
 
 /** A client's priority for disconnection; the highest goes first. Clients that have not logged in rank highest. */
 function weightOf(holder: Holder, bytes: number): number {

@@ -41,6 +41,11 @@ export const TOO_SLOW = new Refusal(
   ),
 );
 
+/** A cursor has moved on, or the job is kept, and neither can be undone. The job's account has bounded its reply. */
+function acceptRead({ isPart, writtenBytes }: Call['writeSet']): void {
+  if (!isPart && writtenBytes === 0) endRefusable();
+}
+
 /** `progress`: the name of the job, if it was paused before. */
 export function runJob({ step, host: { state }, writeSet }: Call, job: Job, progress?: string): Reply {
   // A query that cannot be paused, because the job table is full, gets a whole slice in which to finish.
@@ -55,8 +60,7 @@ export function runJob({ step, host: { state }, writeSet }: Call, job: Job, prog
       const nowMs = state.clock();
       return nowMs > job.deadline || isLate(nowMs);
     });
-    // A cursor has moved on, or the job is kept, and neither can be undone. The job's account has bounded its reply.
-    if (!writeSet.isPart && writeSet.writtenBytes === 0) endRefusable();
+    acceptRead(writeSet);
     if (done === true) return value;
     if (state.clock() > job.deadline) throw TIMED_OUT;
     if (step === undefined) throw TOO_SLOW;
