@@ -270,7 +270,7 @@ export class Front {
     if (step !== 'DECLARE') return OK;
     const { leader } = this.#options;
     const { elsewhere } = leader;
-    this.#files.reread();
+    await this.#files.reread();
     if (elsewhere !== undefined) await leader.ask(elsewhere, rereadForwardedRequestOf('NOTHING'), 'ACL LOAD');
     return OK;
   }

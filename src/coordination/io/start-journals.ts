@@ -55,6 +55,7 @@ export class StartJournals {
   /** This server's name in logs and error messages. */
   readonly name: string;
   readonly declarations: HeardDeclarations;
+  readonly #kept: Promise<void>;
   readonly #options: Options;
   readonly #file: OwnFile;
   #mark: string;
@@ -95,7 +96,7 @@ export class StartJournals {
     const unchanged = this.#counted === this.#mark ? { options: maxmemory } : undefined;
     this.#settled = isWritten ? own.writing : (own.settled ?? unchanged);
     this.#edit = editOf(maxmemory, this.#settled);
-    void this.#keep();
+    this.#kept = this.#keep();
   }
 
   /** The journal in our own directory. */
@@ -150,14 +151,15 @@ export class StartJournals {
   /** Follows the changes of the users in this server's file, and has `peers` declare them. */
   declarerAmong(peers: Pick<Declarer, 'askToReread'> & { declare(): void }): Declarer {
     return {
-      declared: () => this.declarations.own.users,
+      kept: this.#kept,
+      declared: () => this.#file.told.users,
       askToReread: (step) => peers.askToReread(step),
-      note: (step) => {
-        if (this.#file.step(step)) {
-          this.declarations.declare(this.#file.told);
-          peers.declare();
-        }
-        return this.#keep();
+      note: async (step) => {
+        const told = this.#file.step(step) ? this.#file.told : undefined;
+        await this.#keep();
+        if (told === undefined) return;
+        this.declarations.declare(told);
+        peers.declare();
       },
     };
   }

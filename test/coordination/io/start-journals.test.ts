@@ -45,6 +45,28 @@ class Machine {
   }
 }
 
+describe("a server's declaration of users", () => {
+  it('is sent only when its revision is durable', async () => {
+    const store = createMemoryStore();
+    const taken = takeDirectory(store);
+    store.completeNext();
+    const journals = new StartJournals(
+      { config: PRESET, directory: { store, own: await taken }, log },
+      'server',
+    );
+    const seen: unknown[] = [];
+    const declare = (): void => void seen.push(journals.declarations.own.serial);
+    const declarer = journals.declarerAmong({ declare, askToReread: () => expect.fail('it asks') });
+    void declarer.kept.then(() => seen.push('kept'));
+    const noted = declarer.note({ kind: 'edited', users: { kind: 'set', name: 'default', words: ['off'] } });
+    await Promise.resolve();
+    expect([seen, journals.declarations.own.serial]).to.deep.equal([[], 0]);
+    while (store.pending > 0) store.completeNext();
+    await noted;
+    expect(seen).to.deep.equal(['kept', 1]);
+  });
+});
+
 describe('maxmemory at three servers', () => {
   let a: Machine, b: Machine, c: Machine;
 

@@ -1,8 +1,9 @@
 /** The password file and the users file, with real files; whoever carries out the orders only notes them. */
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { type FileHandle, open, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { mock } from 'node:test';
 
 import { expect } from 'chai';
 
@@ -54,6 +55,7 @@ describe('the files with passwords and users', () => {
       users: () => usersFrom([APP, DEFAULT]),
       version: () => 1,
       declarer: {
+        kept: Promise.resolve(),
         declared: () => undefined,
         note: (step) =>
           Promise.resolve(void (step.kind !== 'failed' && step.kind !== 'writing' && declare(step.users))),
@@ -143,6 +145,25 @@ describe('the files with passwords and users', () => {
     expect(await files({}, () => undefined).change({ kind: 'load' }, 'somebody')).to.contain(
       'not configured to use an ACL file',
     );
+  });
+
+  it('are declared as saved only after the file and its folder are flushed', async () => {
+    const probe = await open(dir, 'r');
+    await probe.close();
+    const seen: string[] = [];
+    const sync = mock.method(Object.getPrototypeOf(probe) as FileHandle, 'sync', () => {
+      seen.push(readFileSync(usersFile, 'latin1') === APP ? 'file' : 'folder');
+      return Promise.resolve();
+    });
+    writeFileSync(usersFile, APP, { mode: 0o644 });
+    const held = files(
+      { usersFile },
+      () => undefined,
+      () => seen.push('note'),
+    );
+    await held.change({ kind: 'save' }, 'somebody').finally(() => sync.mock.restore());
+    expect(seen).to.deep.equal(['file', 'folder', 'note']);
+    expect(statSync(usersFile).mode & 0o777).to.equal(0o600);
   });
 
   it('are not declared by an ACL LOAD that a server misses', async () => {

@@ -6,7 +6,7 @@
  *     ACL LOAD ─► all servers have the same file, and declare it ─► the leader applies the users
  *     ACL SAVE, or the users file changes to match the current users ─► declared as saved
  */
-import { existsSync, readFileSync, renameSync, watchFile, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, watchFile } from 'node:fs';
 
 import { changedUsers, type UsersChange, type UsersRequest } from '../../../redis/users/change.ts';
 import { declaredLinesOf, fullLinesOf } from '../../../redis/users/declared-lines.ts';
@@ -17,6 +17,7 @@ import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { passwords } from '../../../redis/users/io/passwords.ts';
 import { isUtf8, linesIn, NOT_UTF8, plainBytes } from '../../../common/io/plain-text.ts';
+import { replaceFile } from '../../../common/io/replacement.ts';
 import { secretLinesOf } from '../../../common/io/secret-lines.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import type { DeclaredLines, DeclaredUsers } from '../../../common/message/servers.ts';
@@ -27,7 +28,6 @@ import type { UsersStep } from '../../../common/users-notes.ts';
 import type { Reply } from '../../../common/reply.ts';
 
 const LOOK_EVERY_MS = 1_000;
-const MODE = 0o600;
 
 const noFile =
   'This Redis instance is not configured to use an ACL file. Start the coordination server with --users-file, ' +
@@ -43,8 +43,10 @@ const differing = (servers: readonly string[]): string =>
   `the users file is different or invalid at ${servers.join(', ')}: give all servers the same file. Nothing was changed`;
 
 export interface Declarer {
+  /** Resolves when the first declaration is durable, and so may be sent (S4). */
+  readonly kept: Promise<void>;
   declared(): DeclaredUsers | undefined;
-  /** Follows a change of this server's file, and declares it. Resolves when the step is durable. */
+  /** Follows a change of this server's file, and declares it once the step is durable. Resolves then. */
   note(step: UsersStep): Promise<void>;
   /** Asks the other servers to reread their users files. Returns their replies, keyed by server address. */
   askToReread(step: 'DIGEST' | 'DECLARE'): Promise<ReadonlyMap<string, Reply | undefined>>;
@@ -162,11 +164,13 @@ export class UsersFiles {
     const { declarer, users, version } = this.#deps;
     const all = users();
     const write = { users: { kind: 'replace', lines: linesOf(all) } as const, savedAt: version() };
+    const before = this.#usersFileNow();
     await declarer.note({ kind: 'writing', ...write });
     try {
-      save(file, all);
+      await replaceFile(file, Buffer.from(fileTextOf(all), 'latin1'), { isPrivate: true });
     } catch (error) {
-      await declarer.note({ kind: 'failed' });
+      // If only the folder's fsync has failed, the file is replaced, and the note must stay.
+      if (this.#usersFileNow() === before) await declarer.note({ kind: 'failed' });
       throw error;
     }
     await declarer.note({ kind: 'written', ...write, users: this.#usersFileNow() ?? write.users });
@@ -201,9 +205,9 @@ export class UsersFiles {
    * Declares the users file anew, for an ACL LOAD at another server. If the file is unusable, the last declaration
    * stays.
    */
-  reread(): void {
+  async reread(): Promise<void> {
     const users = this.#usersFileNow();
-    if (users !== undefined) void this.#deps.declarer.note({ kind: 'written', users });
+    if (users !== undefined) await this.#deps.declarer.note({ kind: 'written', users });
   }
 
   /**
@@ -272,14 +276,4 @@ export class UsersFiles {
       log.warn(`${file} has changed, but the old password stays in force: ${messageOf(error)}`);
     }
   }
-}
-
-/** Replaces the users file atomically. */
-function save(file: string, users: Users): void {
-  const temporary = `${file}.new`;
-  writeFileSync(temporary, fileTextOf(users), {
-    encoding: 'latin1',
-    mode: MODE,
-  });
-  renameSync(temporary, file);
 }

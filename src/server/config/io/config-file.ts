@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { wallNow } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { plainBytes, savedLike } from '../../../common/io/plain-text.ts';
+import { contentOf, keepText, replaceFile } from '../../../common/io/replacement.ts';
 import { type Maxmemory, maxmemoryOf, type RewriteStep } from '../../../common/maxmemory.ts';
 import type { UsersStep } from '../../../common/users-notes.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
@@ -28,7 +29,6 @@ import { rewritten, userValuesOf, valuesIn, writtenUsersOf } from '../rewriting.
 import type { Setup } from '../setup.ts';
 import type { MainFile } from './command-line.ts';
 import { FILE_BYTES_MAX } from './files.ts';
-import { contentOf, keepText, replaceFile } from './replacement.ts';
 
 interface RedisConfDeps {
   /** The parsed configuration with which the server started. */

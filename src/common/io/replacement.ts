@@ -1,9 +1,9 @@
 /** Replaces a small file atomically: after a crash or on a full disk, it has either its old or its new content. */
 import type { Stats } from 'node:fs';
-import { chmod, chown, open, readFile, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, chown, open, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-import { codeOf } from '../../../common/util/thrown.ts';
+import { codeOf } from '../util/thrown.ts';
 
 function ifMissing(error: unknown): undefined {
   if (codeOf(error) !== 'ENOENT') throw error;
@@ -22,15 +22,19 @@ export async function keepText(path: string, text: string): Promise<void> {
   if (bytes.toString('latin1') !== text) await replaceFile(path, Buffer.from(text, 'latin1'));
 }
 
-/** Replaces the file, keeping its mode and owner. A file that did not exist is created readable only by this user. */
-export async function replaceFile(path: string, bytes: Buffer): Promise<void> {
+/** Replaces the file durably. It keeps its mode and owner, unless it is new or `isPrivate`: then only this user can read it. */
+export async function replaceFile(path: string, bytes: Buffer, { isPrivate = false } = {}): Promise<void> {
   const old = await stat(path).catch(ifMissing);
   if (old?.isFile() === false) throw new Error(`${path} is not a regular file`);
   const temporary = `${path}.piazza-new`;
   await rm(temporary, { force: true });
   try {
-    await writeFile(temporary, bytes, { flag: 'wx', mode: 0o600, flush: true });
-    if (old !== undefined) await copyRights(old, temporary);
+    const file = await open(temporary, 'wx', 0o600);
+    await file
+      .writeFile(bytes)
+      .then(() => file.sync())
+      .finally(() => file.close());
+    if (old !== undefined && !isPrivate) await copyRights(old, temporary);
     await rename(temporary, path);
   } finally {
     await rm(temporary, { force: true });
