@@ -7,7 +7,7 @@
  *     all files agree ────────────────────────────────────► `saved` becomes that file
  *     all servers have restarted since the last command ──► the users in force become `saved`
  *
- * Invariants: a failover changes nothing. A server that joins with a file of its own only closes an open cluster.
+ * Invariants: a failover can only end a rotation. A server that joins with a file of its own only closes an open cluster.
  */
 import type { UsersStatus } from '../../common/message/admin.ts';
 import type { DeclaredLines, DeclaredUsers } from '../../common/message/servers.ts';
@@ -26,7 +26,15 @@ import {
   withoutReplaced,
 } from './machine-files.ts';
 import { declaredOf, isInForce, merged, usersBy, usersOfFile } from './merged-users.ts';
-import { areAlike, edited, loginsOf, passwordsOf, rotatedBy, withoutPasswords } from './users-edit.ts';
+import {
+  areAlike,
+  type Edit,
+  edited,
+  loginsOf,
+  passwordsOf,
+  rotatedBy,
+  withoutPasswords,
+} from './users-edit.ts';
 
 export interface Declared {
   readonly all: Users;
@@ -45,7 +53,7 @@ const NOTHING: Configured = { named: [], replaced: [], machines: [], files: [] }
 
 /**
  * The users after the declarations, for the settings record `version`. Undefined if no server has joined, restarted or
- * changed its file.
+ * changed its file, and no rotation has ended.
  */
 export function settled(
   { all, configured }: Declared,
@@ -54,12 +62,14 @@ export function settled(
 ): Declared | undefined {
   if (configured === undefined) return founded(all, declarations);
   const news = declarations.present.filter((one) => isNews(machineOf(configured, one), one));
-  if (news.length === 0) return undefined;
   let state: Known = { all, configured };
+  if (news.length === 0) {
+    const next = rotated(state, declarations);
+    return next.configured.saved === configured.saved ? undefined : next;
+  }
   for (const one of news) state = afterDeclaration(state, one, version);
   state = { ...state, configured: withoutReplaced(state.configured, declarations) };
-  const isEdit = news.some((one) => (machineOf(configured, one) ?? one).digest !== one.digest);
-  return lapsed(agreed(rotated(state, declarations), isEdit));
+  return lapsed(agreed(rotated(state, declarations), version));
 }
 
 /** Notes that a command has changed the users to `all`. */
@@ -160,7 +170,7 @@ function earlierWriteOf({ all, configured }: Known, one: Declaration, version: n
   return { users: declared, savedAt: isInForce(declared, all) ? version - 1 : undefined };
 }
 
-/** A save that arrives after a later edit or save is void. */
+/** A save that arrives after a later edit, save or agreement is void. */
 function afterWrite({ all, configured }: Known, { users, savedAt }: Write): Known {
   if (savedAt === undefined || savedAt < (configured.savedAt ?? 0)) return { all, configured };
   return { all, configured: withSaved({ ...configured, replaced: [] }, users, savedAt) };
@@ -182,8 +192,9 @@ function afterEdit(
   if (file === undefined) return { all, configured };
   const edit = { before: previous, after: usersOfFile(file) };
   const names = rotatedBy(edit);
-  const before = usersOfFile(configured.saved);
-  const after = edited(before, { ...edit, skipped: new Set([...skipped, ...passwordsOf(previous, names)]) });
+  const counted = { ...edit, skipped: new Set([...skipped, ...passwordsOf(previous, names)]) };
+  const before = baseOf({ all, configured }, counted);
+  const after = edited(before, counted);
   const had = loginsOf(previous);
   const has = loginsOf(edit.after);
   const lacked = new Set(skipped);
@@ -200,6 +211,12 @@ function afterEdit(
     all: edited(left, { before, after }),
     configured: withSaved(next, declaredOf(after, mayBePassword), version),
   };
+}
+
+/** The users that an edit changes. A first configuration that gives `default` no password has the one in force. */
+function baseOf({ all, configured: { saved } }: Known, edit: Edit): Users {
+  const keepsDefault = saved === undefined && isOpen(edited(openUsers, edit));
+  return keepsDefault ? usersBy(undefined, all, [...all.keys()]) : usersOfFile(saved);
 }
 
 /** Ends the rotation of each replaced password that no file has any more. A minority that is down does not count. */
@@ -224,14 +241,15 @@ function rotated({ all, configured }: Known, { present }: Declarations): Known {
   };
 }
 
-/** Files that all agree are the configuration. After an edit, servers whose files name no user need not agree. */
-function agreed({ all, configured }: Known, isEdit: boolean): Known {
-  const { saved, machines, files } = configured;
+/** Files that all agree are the configuration. If that changes it, earlier saves are void. */
+function agreed({ all, configured }: Known, version: number): Known {
+  const { saved, savedAt, machines, files } = configured;
   const file = (files.find(({ declared }) => declared.kind === saved?.kind) ?? files[0])?.declared;
   const isAgreed = files.every(({ declared }) => firstAlike(configured, declared) === files[0]);
   const isEverywhere = file === undefined || machines.every(({ digest }) => digest !== undefined);
-  if (!isAgreed || !(isEverywhere || isEdit)) return { all, configured };
-  return { all, configured: withSaved({ ...configured, replaced: [] }, file) };
+  if (!isAgreed || !isEverywhere) return { all, configured };
+  const isNew = file?.kind !== saved?.kind || !areAlike(usersOfFile(file), usersOfFile(saved));
+  return { all, configured: withSaved({ ...configured, replaced: [] }, file, isNew ? version : savedAt) };
 }
 
 /** Files agree if they have the same users, be it by `requirepass` or by `user` lines. */

@@ -60,7 +60,7 @@ export interface Configured {
    * a user or a password.
    */
   readonly saved?: DeclaredUsers | undefined;
-  /** The version of the settings record at the last edit or save. Undefined if there has been none. */
+  /** The version of the settings record at the last edit, save or new agreement. Undefined if there has been none. */
   readonly savedAt?: number | undefined;
   /** The users that came from `user` lines, and so are deleted when the configuration has no such lines any more. */
   readonly named: readonly string[];

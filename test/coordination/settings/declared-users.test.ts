@@ -196,6 +196,56 @@ describe('the users of the configurations', () => {
     expect(crashed().restart(2, password('>a >d')).logins).to.equal('default:cd');
   });
 
+  it('end a rotation when the last machine with the old password stops', () => {
+    const machines = three(password('>a')).edit(0, password('>b')).edit(1, password('>b'));
+    expect([machines.logins, machines.kill(2).logins]).to.deep.equal(['default:ab', 'default:b']);
+    expect(machines.restart(2).logins).to.equal('default:b');
+  });
+
+  it('take no old save from a machine that returns after it was replaced', () => {
+    for (const old of [password('>a'), password('nopass')]) {
+      const machines = three(old).save(0, old);
+      const comeBack = machines.snapshot(0);
+      for (const at of [0, 1, 2]) machines.join(at, password('>b'));
+      expect(comeBack(old).logins).to.equal('default:b');
+    }
+  });
+
+  describe('while other files name no user', () => {
+    it('take nothing from the only file, if it is of a snapshot', () => {
+      const machines = three(password('>a'));
+      const putBack = machines.snapshot(2);
+      stepsOf(machines, undefined);
+      stepsOf(machines.setUser('default resetpass >b'));
+      expect(putBack(password('>a')).logins).to.equal('default:b');
+    });
+
+    it('take nothing from the only file, if it has followed a rewrite, nor open when it is edited', () => {
+      const machines = three(undefined).setUser('default >a').follow(2, password('>a'));
+      expect(stepsOf(machines.setUser('default resetpass >b'))).to.deep.equal(Array(3).fill('default:b'));
+      expect(machines.restart(2, lines(ADMIN, APP)).logins).to.equal('app:c default:b');
+    });
+
+    it('take nothing from the only file that is left', () => {
+      const machines = three(password('>b')).join(2, password('>a'));
+      expect(machines.restart(0, undefined).restart(1, undefined).logins).to.equal('default:b');
+    });
+
+    it('keep the password of a command when one file gains a user', () => {
+      const machines = three(undefined).setUser('default >b');
+      stepsOf(machines);
+      expect(stepsOf(machines.restart(2, lines(APP)))).to.deep.equal(Array(3).fill('app:c default:b'));
+    });
+
+    it('follow the edits of the only file', () => {
+      const machines = three(undefined).restart(2, password('>a'));
+      expect([machines.logins, machines.edit(2, password('>b')).logins]).to.deep.equal([
+        'default:a',
+        'default:b',
+      ]);
+    });
+  });
+
   describe('when a machine joins', () => {
     function two(file: File): Machines {
       const machines = new Machines(file, file);
@@ -329,7 +379,9 @@ describe('the users of the configurations', () => {
       const before = machines.state;
       if (kind === 'set') machines.setUser(line);
       else if (kind === 'kill') {
-        if (machines.running.size === 3) expect(machines.kill(at).state, 'a failover').to.equal(before);
+        if (machines.running.size < 3) return;
+        const { state } = machines.kill(at);
+        if (before.configured?.replaced.length === 0) expect(state, 'a failover').to.equal(before);
       } else {
         machines.restart(at, kind === 'edit' ? edited : machines.files.get(at));
         const isDemanded = [...machines.files.values()].some(
@@ -340,7 +392,7 @@ describe('the users of the configurations', () => {
       }
     }
 
-    it('never change by a failover, never open, and end as the files say', () => {
+    it('never change by a failover outside a rotation, never open, and end as the files say', () => {
       const check = (first: readonly File[], steps: readonly Step[], last: File): void => {
         const machines = new Machines(...first);
         for (const one of steps) {

@@ -94,7 +94,9 @@ export class Machines {
   /** Returns a function that puts the machine's directory back to its present state, and starts it with a file. */
   snapshot(at: number): (file: File) => this {
     const notes = this.#notes.get(at) ?? {};
+    const store = this.#stores[at] ?? at;
     return (file) => {
+      this.#stores[at] = store;
       this.#notes.set(at, notes);
       return this.restart(at, file);
     };

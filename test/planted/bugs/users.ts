@@ -79,6 +79,40 @@ export const users: readonly Bug[] = [
     edits: [{ file: FILES, find: 'Number(one.start) > Number(known.start)', replace: 'true' }],
   },
   {
+    name: 'replaced-machine-repeats-its-save',
+    rule: 'S4',
+    leavesOut: 'A machine that returns after all were replaced brings back the password that it once saved.',
+    test,
+    edits: [{ file, find: 'isNew ? version : savedAt', replace: 'savedAt' }],
+  },
+  {
+    name: 'only-file-is-the-configuration',
+    rule: 'S4',
+    leavesOut: 'While the other files name no user, one old file brings a revoked password back.',
+    test: SIMULATION,
+    edits: [{ file, find: ' || !isEverywhere', replace: '' }],
+  },
+  {
+    name: 'first-user-line-opens',
+    rule: 'S4',
+    leavesOut: 'A first line for another user takes the password of a command from the user default.',
+    test: SIMULATION,
+    edits: [{ file, find: 'return keepsDefault ?', replace: 'return false ?' }],
+  },
+  {
+    name: 'rotation-outlives-its-last-machine',
+    rule: 'S4',
+    leavesOut: 'A replaced password stays valid after the last machine that has it has stopped.',
+    test: SIMULATION,
+    edits: [
+      {
+        file,
+        find: 'configured.saved ? undefined : next',
+        replace: 'configured.saved ? undefined : undefined',
+      },
+    ],
+  },
+  {
     name: 'greeting-has-no-names',
     rule: 'S6',
     leavesOut: 'A script runs a disabled command at an owner with another file.',

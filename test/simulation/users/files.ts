@@ -31,21 +31,26 @@ export function changed(users: Users, change: UsersChange): Users {
 export class File {
   readonly style: Style;
   readonly text: string;
-  readonly declared: DeclaredUsers;
+  /** Undefined if the file names no user. */
+  readonly declared: DeclaredUsers | undefined;
   readonly users: Users;
   readonly #setup: Setup | undefined;
 
   constructor(style: Style, text: string) {
     [this.style, this.text] = [style, text];
     this.#setup = style === 'users-file' ? undefined : parsedConf(text);
-    this.declared = this.#setup?.config.usersChange ?? parsedUsersFile(text);
-    this.users = changed(openUsers, this.declared);
+    this.declared = this.#setup === undefined ? parsedUsersFile(text) : this.#setup.config.usersChange;
+    this.users = this.declared === undefined ? openUsers : changed(openUsers, this.declared);
+  }
+
+  get passwords(): readonly string[] {
+    return this.declared === undefined ? [] : passwordsIn(this.users);
   }
 
   /** As an operator writes these users. */
   static of(style: Style, users: Users): File {
     const [only = '', other] = passwordsIn(users);
-    const isPlain = style === 'requirepass' && users.size === 1 && other === undefined;
+    const isPlain = style === 'requirepass' && users.size === 1 && other === undefined && only !== '*';
     return new File(style, isPlain ? `requirepass ${only}\n` : fileTextOf(users));
   }
 
@@ -60,7 +65,10 @@ export class File {
     }
     const password = knowsPassword ? passwordOf(users.get('default')?.passwords[0] ?? '') : '';
     const file = new File(this.style, rewritten(this.text, userValuesOf(this.#setup, { users }, password)));
-    return { file, users: writtenUsersOf(file.#setup ?? this.#setup, { users }) };
+    const written = writtenUsersOf(file.#setup ?? this.#setup, { users });
+    if (written === undefined && file.declared !== undefined)
+      throw new Error(`the written file lacks the users:\n${file.text}`);
+    return { file, users: written };
   }
 }
 

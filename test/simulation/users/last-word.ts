@@ -25,10 +25,13 @@ export interface Truth {
   readonly number: number;
   readonly directory: number;
   readonly start: number;
+  /** Empty if the file names no user. */
   readonly passwords: readonly string[];
   /** Everything that the machine has read or saved so far. */
   readonly words: readonly Word[];
 }
+
+const endsWithEdit = ({ words }: Truth): boolean => words.at(-1)?.kind === 'edit';
 
 export class LastWord {
   /** The passwords that may work now, and those that may work once the changes by commands have ended. */
@@ -44,8 +47,10 @@ export class LastWord {
   readonly #heardWords = new Set<Word>();
   /** The machines that have been neither restarted nor edited since the last command. */
   #unchanged = new Set<number>();
-  /** When the leader last heard of an edit, or the time of the last save. A save of earlier users may be void. */
+  /** When the leader last heard of an edit or a new agreement, or the time of the last save. A save of earlier users may be void. */
   #newsAt = 0;
+  /** Whether all files have ceased to name users, and nothing was saved since. Changes by commands may then last. */
+  #isUnsaved = false;
 
   readonly #isLasting: (password: string) => boolean;
 
@@ -67,14 +72,17 @@ export class LastWord {
     const isFounding = this.#machines.size === 0;
     const news = [...truths].filter(([at, { number }]) => number > (this.#machines.get(at)?.number ?? 0));
     for (const [at, truth] of news) this.#hear(at, truth, now);
-    if (news.length === 0) return;
     const files = [...this.#machines.values()].map(({ passwords }) => passwords);
     if (isFounding) this.#saved = new Set(files.flat());
-    else if (new Set(files.map((file) => file.toSorted().join())).size === 1) this.#save(files.flat(), now);
-    this.#endRotations(files.flat(), users, now);
-    if (this.#unchanged.size > 0) return;
+    if (news.length > 0 && new Set(files.map((file) => file.toSorted().join())).size === 1)
+      this.#agree(files.flat(), now);
+    const running = [...this.#machines].filter(([at, one]) => truths.get(at)?.directory === one.directory);
+    const counted = 2 * running.length > files.length ? running.map(([, one]) => one.passwords) : files;
+    this.#endRotations(counted.flat(), users, now);
+    if (news.length === 0 || this.#unchanged.size > 0) return;
     for (const password of this.#allowed)
-      if (!this.#saved.has(password) && !this.#isLasting(password)) this.#revoke(password, now);
+      if (!this.#saved.has(password) && !this.#isLasting(password) && !this.#isUnsaved)
+        this.#revoke(password, now);
     [this.#allowed, this.#promised] = [new Set([...this.#allowed, ...this.#saved]), []];
   }
 
@@ -84,26 +92,41 @@ export class LastWord {
     const valid = passwordsIn(users);
     const revoked = valid.find((password) => !this.#allowed.has(password));
     if (revoked !== undefined) return `${revoked} works, but only ${[...this.#allowed].join(', ')} may`;
-    if (users.get('default')?.passwords.length === 0) return 'the user default has no password';
+    if (users.get('default')?.passwords.length === 0 && !valid.includes('*'))
+      return 'the user default has no password';
     const lost = this.#promised.find((password) => !valid.includes(password));
     return lost === undefined ? undefined : `${lost} was set by the last command, and does not work`;
   }
 
   #hear(at: number, truth: Truth, now: number): void {
     const known = this.#machines.get(at);
+    const isJoining = known?.directory !== truth.directory;
     // A machine that lacks a word that it had was put back to a snapshot, so its removals need not be recognized.
-    const had = known?.words.every((word) => truth.words.includes(word)) === true ? known.passwords : [];
+    const isLater = known?.words.every((word) => truth.words.includes(word)) === true;
+    // A file that no longer names users removes nothing.
+    const had = isLater && truth.passwords.length > 0 ? known.passwords : [];
     for (const word of truth.words.filter((one) => !this.#heardWords.has(one))) {
       this.#heardWords.add(word);
-      if (word.kind === 'save') this.#hearSave(word, now);
-      else if (known?.directory === truth.directory)
+      // A machine that joins with a save that it has edited since may bring neither.
+      const mayBeVoid = isJoining && endsWithEdit(truth);
+      if (word.kind === 'save') this.#hearSave(mayBeVoid ? { ...word, at: 0 } : word, now);
+      else if (!isJoining)
         this.#hearEdit({ ...word, removed: word.removed.filter((one) => had.includes(one)) }, truth, now);
     }
     if (known?.start !== truth.start) this.#unchanged.delete(at);
     this.#machines.set(at, truth);
   }
 
+  #agree(passwords: readonly string[], now: number): void {
+    this.#isUnsaved = passwords.length === 0;
+    const isSame =
+      this.#saved.size === new Set(passwords).size && passwords.every((one) => this.#saved.has(one));
+    if (!isSame) this.#newsAt = now;
+    this.#save(passwords, now);
+  }
+
   #hearSave({ at, passwords }: Word & { readonly kind: 'save' }, now: number): void {
+    if (at > this.#newsAt) this.#isUnsaved = false;
     this.#save(at > this.#newsAt ? passwords : [...this.#saved, ...passwords], now);
     this.#newsAt = Math.max(this.#newsAt, at);
   }
@@ -122,6 +145,7 @@ export class LastWord {
   ): void {
     this.#promised = [];
     this.#newsAt = now;
+    if (this.#isUnsaved) this.#saved = new Set([...this.#saved, ...this.#allowed]);
     for (const password of removed) if (!passwords.includes(password)) this.#removed.add(password);
     for (const password of added) {
       const isNew = !this.#revokedAt.has(password) || at > (this.#revokedAt.get(password) ?? 0);
@@ -133,7 +157,7 @@ export class LastWord {
     }
   }
 
-  /** A password that edits have removed from all files is revoked, unless its user has no other. */
+  /** A password that edits have removed from all running machines' files is revoked, unless its user has no other. */
   #endRotations(inFiles: readonly string[], users: Users, now: number): void {
     for (const password of this.#removed) {
       if (inFiles.includes(password)) continue;

@@ -1,7 +1,7 @@
 /**
  * A simulation of the rules for users and passwords (S4, S5). Operators send commands, rewrite and edit files, while
- * three machines join late, crash, restart, lose their directories, are put back to snapshots and take the lead, and
- * declarations are late or lost.
+ * three machines join late, crash, restart, are replaced and return, are put back to snapshots and take the lead, and
+ * declarations are late or lost. A `redis.conf` may name no user.
  * `last-word.ts` is checked after every event. In the end one file is rolled out, and exactly its passwords must work.
  */
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
@@ -48,6 +48,8 @@ interface Machine {
   /** The record version of a CONFIG REWRITE that it has yet to follow. */
   missed?: number | undefined;
   snapshot?: Pick<Machine, 'directory' | 'file' | 'words'>;
+  /** The disk of the machine that this one has replaced. */
+  former?: Machine['snapshot'];
   run?: Run | undefined;
 }
 
@@ -55,17 +57,20 @@ export class UsersTrial {
   readonly story: string[] = [];
   readonly #dice: Dice;
   readonly #style: Style;
-  readonly #image: File;
+  #image: File;
   readonly #log: Log;
-  readonly #lastWord = new LastWord((password) => this.#style === 'requirepass' && password.startsWith('a'));
+  readonly #lastWord = new LastWord((password) => !this.#hasLines && password.startsWith('a'));
   readonly #machines: readonly Machine[];
   #leader: Machine | undefined;
+  /** Whether the configuration surely has `user` lines. A rewrite of a file without users adds only `requirepass`. */
+  #hasLines: boolean;
   #now = 0;
   #passwords = 0;
 
   constructor(seed: number) {
     this.#dice = new Dice(seed);
     this.#style = this.#dice.pick(STYLES);
+    this.#hasLines = this.#style !== 'requirepass';
     this.#log = new Log(this.#dice.pick([12, FEATURE_VERSION]));
     this.#image = File.of(this.#style, changed(openUsers, this.#rotation('default')));
     this.#machines = Array.from({ length: MACHINES }, (_, at) => ({
@@ -115,6 +120,9 @@ export class UsersTrial {
       (machine) => this.#kill(machine),
       (machine) => this.#dice.oneIn(3) && this.#replace(machine),
       (machine) => this.#dice.oneIn(2) && this.#snapshot(machine),
+      () => this.#dice.oneIn(6) && this.#replaceAll(),
+      (machine) => this.#dice.oneIn(2) && this.#bringBack(machine),
+      (machine) => this.#dice.oneIn(3) && this.#removeUsers(this.#dice.oneIn(2) ? this.#machines : [machine]),
       (machine) => this.#elect(machine),
       (machine) => this.#deliver(machine, this.#dice.below(MACHINES)),
     ];
@@ -167,7 +175,7 @@ export class UsersTrial {
     if (run?.record === undefined) return false;
     const { users, version, at } = run.record;
     const saved = machine.file.saved(users, !this.#dice.oneIn(4));
-    if (saved.users === undefined) throw new Error(`the written file lacks the users:\n${saved.file.text}`);
+    if (saved.users === undefined) return false;
     const note = { users: saved.users, savedAt: isOwn ? version : undefined };
     const crash = this.#dice.below(12);
     const how = ['crashes before it writes', 'crashes after it writes'][crash] ?? 'writes';
@@ -207,18 +215,49 @@ export class UsersTrial {
   }
 
   #edit(machine: Machine, file: File): void {
-    const [had, has] = [passwordsIn(machine.file.users), passwordsIn(file.users)];
-    const added = has.filter((password) => !had.includes(password));
-    const removed = had.filter((password) => !has.includes(password));
+    const [had, has] = [machine.file.passwords, file.passwords];
+    const added = has.filter((password) => password !== '*' && !had.includes(password));
+    const removed = file.declared === undefined ? [] : had.filter((password) => !has.includes(password));
     machine.unread = [...machine.unread, { kind: 'edit', at: this.#tick(), added, removed }];
     machine.file = file;
     machine.missed = undefined;
     this.#tell(`m${machine.at} is edited to ${has.join()}`);
   }
 
-  /** The machine gets an empty directory, and perhaps the file of the first day. */
+  #removeUsers(machines: readonly Machine[]): void {
+    if (this.#style === 'users-file' || this.#log.version === 0) return;
+    this.#hasLines = false;
+    for (const machine of machines) {
+      this.#edit(machine, new File(this.#style, ''));
+      this.#start(machine);
+      this.#settle();
+    }
+  }
+
+  /** Changes the password by replacing one machine after the other. */
+  #replaceAll(): void {
+    this.#image = File.of(this.#style, changed(openUsers, this.#rotation('default')));
+    for (const machine of this.#machines) {
+      this.#replace(machine);
+      machine.file = this.#image;
+      this.#start(machine);
+      this.#settle();
+    }
+  }
+
+  /** The machine that was replaced takes its place again. */
+  #bringBack(machine: Machine): void {
+    if (machine.former === undefined) return;
+    this.#kill(machine);
+    Object.assign(machine, machine.former, { unread: [], former: undefined });
+    this.#tell(`the former m${machine.at} returns`);
+  }
+
+  /** The machine gets an empty directory, and perhaps the file of the image. */
   #replace(machine: Machine): void {
     this.#kill(machine);
+    const { directory, file, words, unread } = machine;
+    machine.former = { directory, file, words: [...words, ...unread] };
     machine.directory = { number: this.#tick() };
     machine.words = [];
     if (this.#dice.oneIn(2)) machine.file = this.#image;
@@ -247,7 +286,7 @@ export class UsersTrial {
     machine.run = run;
     machine.words = [...machine.words, ...machine.unread];
     machine.unread = [];
-    this.#tell(`m${at} starts with ${passwordsIn(file.users).join()}`);
+    this.#tell(`m${at} starts with ${file.passwords.join()}`);
     for (const other of this.#machines)
       if (other !== machine && other.run !== undefined)
         run.links.set(other.at, [other.run.heard.get(other.at)]);
@@ -268,7 +307,7 @@ export class UsersTrial {
 
   #declare(machine: Machine, run: Run): void {
     const { at, directory, words } = machine;
-    const passwords = passwordsIn(run.file.users);
+    const { passwords } = run.file;
     const truth = { number: this.#tick(), directory: directory.number, start: run.start, passwords, words };
     const message = { declaration: run.declarer.declaration, truth };
     run.heard.set(at, message);
@@ -313,6 +352,7 @@ export class UsersTrial {
     const said = heard.map(([at, { truth }]) => `m${at}: ${truth.passwords.join()}`).join('; ');
     if (this.#log.version !== version)
       this.#check(`the leader hears ${said} → ${passwordsIn(this.#log.users).join()}`);
+    else this.#checkUsers();
   }
 
   #sendRecord(run: Run): void {
@@ -326,6 +366,10 @@ export class UsersTrial {
 
   #check(what: string): void {
     this.#tell(what);
+    this.#checkUsers();
+  }
+
+  #checkUsers(): void {
     const complaint = this.#lastWord.complaintAbout(this.#log.users);
     if (complaint !== undefined) throw new Error(complaint);
   }
