@@ -2,7 +2,7 @@
 import { getHeapStatistics } from 'node:v8';
 
 import { now } from '../../io/clock.ts';
-import { collectAndRelease } from '../../io/garbage.ts';
+import { collectAndRelease, releaseHeapPages } from '../../io/garbage.ts';
 import { lowerMemoryLimit, systemMemoryBytes, anonymousBytes } from '../../io/resources.ts';
 import { drawOn, hasRoom } from '../drawing.ts';
 import { limitMemoryTo } from '../limits.ts';
@@ -16,6 +16,9 @@ const RESIDENT_KEPT_MS = 5;
 
 /** How often a server looks whether garbage must go, also if no large work asks. */
 const LOOK_MS = 250;
+
+/** Above this share of the limit, the resident memory is worth the time that it takes to shrink the heap. */
+const SHRINK_SHARE = 0.7;
 
 class ProcessGauge implements Gauge {
   readonly now = now;
@@ -34,6 +37,7 @@ class ProcessGauge implements Gauge {
 
   collectGarbage(): void {
     collectAndRelease();
+    if (anonymousBytes() > SHRINK_SHARE * memory.limit.bytes) releaseHeapPages();
     this.#residentReadAt = -Infinity;
   }
 }
