@@ -85,6 +85,9 @@ follow_access() {
   fi
   follow ACLFILE aclfile
   if has ALLOW_REMOTE_CONNECTIONS && ! is_yes; then directive bind 127.0.0.1 -::1; fi
+}
+
+follow_disabled_commands() {
   if has DISABLE_COMMANDS; then
     for command in $(echo "$value" | tr 'a-z, ' 'A-Z\n\n' | sort -u); do directive rename-command "$command" ''; done
   fi
@@ -105,10 +108,10 @@ follow_bitnami() {
   if has MASTER_SET || has PRIMARY_SET; then refuse "$name: not supported: every Piazza is a Sentinel already"; fi
   before=$lines
   for flavour in redis valkey; do include "$root/opt/bitnami/$flavour/mounted-etc/$flavour.conf"; done
-  # As in Bitnami's images, a file in mounted-etc replaces the variables. But a password holds unless the file has one.
+  # As in Bitnami's images, a file in mounted-etc replaces the variables. But those of access hold unless it overrides them.
   if [ "$lines" != "$before" ]; then
     mounted=${lines#"$before"} lines=$before
-    if has PASSWORD || has ACLFILE; then follow_access; fi
+    follow_access
     lines=$lines$mounted
     return 0
   fi
@@ -119,6 +122,7 @@ follow_bitnami() {
   follow PORT_NUMBER port
   follow_tls
   follow_access
+  follow_disabled_commands
   follow_persistence
   if has OVERRIDES_FILE; then
     directive include "$value"

@@ -12,7 +12,7 @@
 import { fault } from '../fault.ts';
 import { noteProgress } from '../progress.ts';
 import type { Failure } from '../reply.ts';
-import type { MemoryRoot, MemoryUse } from './root.ts';
+import { CROWDED, type MemoryRoot, type MemoryUse } from './root.ts';
 
 /** Aborts a whole command, with its transaction or script. Neither a command nor `pcall` may catch it. */
 export class OutOfMemory extends Error {
@@ -115,6 +115,22 @@ export function apart<Result>(isRefusable: boolean, run: () => Result): Result {
 
 /** The error after `OutOfMemory` or a no from `hasRoom`. `own` is what the refused work still holds. */
 export const memoryFailure = (own?: MemoryUse): Failure => root?.failureAfter(own) ?? fault('LIMIT');
+
+/** What a connection may keep without being measured. All 10,000 connections together then keep 20 MB. */
+const FREELY_KEPT_BYTES = 2_048;
+
+/**
+ * The error if there is no room for state that outlives a command, such as watched keys or a client's name. Each piece
+ * may be small, but thousands of connections add up. `bytes` is all that the connection would then keep of that kind.
+ */
+export const refusalToKeep = (bytes: number): Failure | undefined =>
+  bytes > FREELY_KEPT_BYTES && root?.mayKeepMore() === false ? CROWDED : undefined;
+
+/** The memory of a command's arguments. */
+export function memoryOfArguments(args: readonly Buffer[]): MemoryUse {
+  const heapBytes = BUFFER_BYTES * args.length;
+  return { heapBytes, bytes: args.reduce((sum, { length }) => sum + length, heapBytes) };
+}
 
 export const hasRoot = (): boolean => root !== undefined;
 

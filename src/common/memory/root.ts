@@ -47,7 +47,7 @@ const HEADROOM_BASE_MAX = 5 * 2 ** 30;
 const PAUSE_FACTOR = 10;
 
 const TOO_LARGE = fault('LIMIT', 'this needs more memory than the server has: work on less at a time');
-const CROWDED = shortage('other work holds the memory of the server');
+export const CROWDED = shortage('other work holds the memory of the server');
 
 const NOTHING: MemoryUse = { heapBytes: 0, bytes: 0 };
 const UNUSED: Measurement = { residentBytes: 0, ...NOTHING };
@@ -76,6 +76,8 @@ export class MemoryRoot {
   /** What the last refused work would have brought the heap and the buffers to. Undefined if the pause refused it. */
   #wantedBytes: number | undefined;
 
+  #keepsNothingUntil = -Infinity;
+
   constructor(limit: MemoryUse, gauge: Gauge) {
     this.refusalMark = markOf(limit, HEADROOM.refusal);
     this.#collectionMark = markOf(limit, HEADROOM.collection);
@@ -90,6 +92,16 @@ export class MemoryRoot {
     const used = this.#collect();
     this.#wantedBytes = used.bytes + more.bytes;
     return isWithin(this.refusalMark, used, more);
+  }
+
+  /** Whether clients may keep more. They must leave a part of the heap for commands. */
+  mayKeepMore(): boolean {
+    const began = this.gauge.now();
+    if (began < this.#keepsNothingUntil) return false;
+    if (this.fits({ heapBytes: this.refusalMark.heapBytes / 5, bytes: 0 })) return true;
+    const ended = this.gauge.now();
+    this.#keepsNothingUntil = ended + PAUSE_FACTOR * (ended - began);
+    return false;
   }
 
   /**

@@ -50,6 +50,8 @@ export function endingOf(run: Run, name: string, action: () => Result): Ending {
   } catch (error) {
     const { line, chunk } = run.site;
     const place = ` script: ${name}, on ${chunk.source}:${line}.`;
+    if (error instanceof Exhausted && error.what === 'memory')
+      return { reply: failureOf(`LIMIT ${error.message}${place}`, 'limit'), cause: 'limit' };
     if (error instanceof Exhausted)
       return { reply: failureOf(`ERR ${error.message}${place}`), cause: 'limit' };
     if (!(error instanceof LuaError)) throw error;

@@ -11,6 +11,7 @@
  *   1. Each command is answered, deferred or held back before the next one of the same client is looked at.
  *   2. A command that is held back has had no effect, and is later handled again from the start.
  */
+import { refusalOfKept } from './client/kept-arguments.ts';
 import type { Accounts } from '../users/accounts.ts';
 import { maySee } from '../users/rights.ts';
 import { SERVER } from '../users/user.ts';
@@ -388,7 +389,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     const denial =
       this.#aclGuard.refusalOf(client, spec, args) ??
       this.#aclGuard.refusalOfLogIn(client, spec, args) ??
-      refusalWhileBusy(client.connection, spec, args, this);
+      refusalWhileBusy(client.connection, spec, args, this) ??
+      refusalOfKept(spec, args);
     if (denial !== undefined) refuseCommand(client, spec, denial);
     if (denial !== undefined || this.#aclGuard.brakes(client, spec, args)) return true;
     if (this.dataset.isLoading && spec.name === 'exec') this.#aclGuard.reviewQueued(client);

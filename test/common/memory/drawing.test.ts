@@ -37,6 +37,28 @@ describe('a slave without free memory', () => {
     });
   });
 
+  it('lets a connection keep short arguments, and no long ones', () => {
+    const slave = slaveWith();
+    const forms = [
+      'WATCH @',
+      'CLIENT SETNAME @',
+      'HELLO 2 SETNAME @',
+      'CLIENT TRACKING ON BCAST PREFIX @',
+      'SUBSCRIBE @',
+      'BLPOP @ 1',
+    ];
+    whileFull(() => {
+      for (const form of forms)
+        expect(slave.say(form.replace('@', 'a'.repeat(3_000)))[0], form).to.match(LIMIT);
+      expect(slave.say('WATCH a', 'CLIENT SETNAME a')).to.deep.equal(['+OK', '+OK']);
+    });
+  });
+
+  it('refuses to read a long string', () => {
+    const slave = slaveWith(`SET s ${'a'.repeat(2 * MIB)}`);
+    expect(whileFull(() => slave.say('GETRANGE s 0 -1'))[0]).to.match(LIMIT);
+  });
+
   it('deletes a long string', () => {
     const slave = slaveWith(`SET s ${'a'.repeat(2 * MIB)}`);
     expect(whileFull(() => slave.say('DEL s'))).to.deep.equal([':1']);

@@ -17,7 +17,7 @@ const SILENCE_MS = 150_000;
 /** The bytes of the previous chunk that are searched again, so that no error is cut in two. */
 const OVERLAP_BYTES = 300;
 
-const REFUSAL = /(?:^|\n)-(LIMIT .*|ERR the script takes too much .*)\r/;
+const REFUSAL = /(?:^|\n)-(LIMIT .*|ERR the script takes too much time.*)\r/;
 const ERROR = /(?:^|\n)-([A-Z]+ .*)\r/;
 
 export function exchange(address: { host: string; port: number }, commands: Buffer): Promise<Exchange> {

@@ -16,7 +16,9 @@ describe('the limits of a script', () => {
       let looks = 0;
       const meter = meterOf({ steps: 1e9, isOver: () => (looks += 1) > 8 });
       const answer = wireOf(text, { meter, call: () => 1 });
-      expect(answer, text).to.match(/^-ERR the script takes too much (time|memory) script: /);
+      expect(answer, text).to.match(
+        /^-(ERR the script takes too much time|LIMIT the script takes too much memory) script: /,
+      );
       if (answer.includes('time')) expect(looks, text).to.equal(9);
     }
   });
@@ -24,7 +26,9 @@ describe('the limits of a script', () => {
   it('ends them by their steps where the clock stands still', () => {
     for (const text of endless) {
       const answer = wireOf(text, { meter: meterOf({ steps: 6_000 }), call: () => 1 });
-      expect(answer, text).to.match(/^-ERR the script takes too much (time|memory) script: /);
+      expect(answer, text).to.match(
+        /^-(ERR the script takes too much time|LIMIT the script takes too much memory) script: /,
+      );
     }
   });
 
@@ -44,7 +48,9 @@ describe('the limits of a script', () => {
         `pcall(load, function() ${used} end) return "caught"`,
       ]) {
         const answer = wireOf(text, { meter: meterOf({ steps: 5_000 }) });
-        expect(answer, text).to.match(/^-ERR the script takes too much (time|memory)/);
+        expect(answer, text).to.match(
+          /^-(ERR the script takes too much time|LIMIT the script takes too much memory)/,
+        );
       }
     }
   });
@@ -68,7 +74,7 @@ describe('the limits of a script', () => {
       'local function f(n) if n > 0 then f(n - 1) end coroutine.yield() end coroutine.wrap(f)(200)',
       'local t = {} for i = 1, 200 do t[1] = function() return i end end',
     ]) {
-      expect(small(text), text).to.match(/^-ERR the script takes too much memory/);
+      expect(small(text), text).to.match(/^-LIMIT the script takes too much memory/);
     }
   });
 

@@ -119,7 +119,7 @@ describe('a script', () => {
     expect(run('while true do end', {}, { scripts: hurried.within(200) }).reply).to.equal(`${end} ${LIMIT}`);
     const untimed = new Interpreter({ clock: () => 0, log: () => undefined }).within(200);
     const hoard = "local t = {} for i = 1, 99 do t[i] = ('x'):rep(60000000 + i) end";
-    expect(run(hoard, {}, { scripts: untimed }).reply).to.equal('ERR the script takes too much memory');
+    expect(run(hoard, {}, { scripts: untimed }).reply).to.equal('LIMIT the script takes too much memory');
   });
 
   it('has its time whatever else runs on the machine', () => {
@@ -138,7 +138,7 @@ describe('a script', () => {
         const scripts = new Interpreter({ clock: () => 0, log: () => undefined }).within(200);
         return run(text, {}, { scripts }).reply;
       });
-    expect([withHeap(0), withHeap(250 << 20)]).to.deep.equal(['1', 'ERR the script takes too much memory']);
+    expect([withHeap(0), withHeap(250 << 20)]).to.deep.equal(['1', 'LIMIT the script takes too much memory']);
   });
 
   it('on a full disk is refused only where it begins with a write that needs space', () => {

@@ -190,6 +190,11 @@ describe('the entry point of the image', () => {
     expect([setupOf().redis.requirepass, configOf().port]).to.deep.equal(['whole', 6379]);
     put('opt/bitnami/redis/mounted-etc/redis.conf', 'maxclients 99\n');
     expect(setupOf().redis.requirepass).to.equal('variable');
+    put('opt/bitnami/redis/mounted-etc/redis.conf', 'rename-command FLUSHDB ""\n');
+    variables = { REDIS_PASSWORD: 'variable', REDIS_DISABLE_COMMANDS: 'FLUSHDB' };
+    expect(setupOf().redis.requirepass).to.equal('variable');
+    variables = { ALLOW_EMPTY_PASSWORD: 'no' };
+    expect(refusal()).to.include('there is no password');
   });
 
   it('refuses to start with a variable that it cannot follow, and names it', () => {

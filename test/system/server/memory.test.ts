@@ -69,6 +69,22 @@ describe('a piazza-server with little memory', function () {
     await clients[2].call('JSON.NUMINCRBY', 'o', '$[0:50000]', '1');
   });
 
+  it('refuses what hundreds of connections would keep, each under 1 MiB', async () => {
+    await start(1, smallMachine(512));
+    const commandsOf = (text: string): readonly (readonly string[])[] => [
+      ['CLIENT', 'SETNAME', text.padEnd(900_000, 'a')],
+      ['WATCH', ...Array.from({ length: 15 }, (_, at) => `${text}.${at}`.padEnd(60_000, 'a'))],
+    ];
+    let error = '';
+    for (let at = 0; at < 300; at += 1) {
+      const client = clients[0].duplicate();
+      clients.push(client);
+      for (const [name, ...args] of commandsOf(`${at}`)) error = await errorOf(client, name, ...args);
+    }
+    expect(error).to.match(/^LIMIT temporary/);
+    expect(await clients[0].set('a', '1')).to.equal('OK');
+  });
+
   it('follows a heap of 256 MiB on a large machine', async () => {
     await start(1, ['env', 'NODE_OPTIONS=--max-old-space-size=256']);
     await clients[0].call('JSON.SET', 'o', '$', arrayOf('1', 2_000_000));

@@ -1,4 +1,5 @@
 /** A client that has sent `CLIENT TRACKING ON`: its options, and which of its commands are tracked. */
+import { refusalToKeep } from '../../../common/memory/drawing.ts';
 import { fault } from '../../../common/fault.ts';
 import type { Key } from '../../../common/ids.ts';
 import { scaledToMemory } from '../../../common/memory/limits.ts';
@@ -45,6 +46,8 @@ export class Follower {
     if (mode instanceof Failure) return mode;
     const bytes = options.prefixes.reduce((sum, { length }) => sum + length, this.prefixes.bytes);
     if (bytes > scaledToMemory(PREFIX_BYTES_MAX)) return tooManyPrefixes;
+    const shortage = refusalToKeep(bytes);
+    if (shortage !== undefined) return shortage;
     const failure = mode === 'bcast' ? this.prefixes.add(options.prefixes) : undefined;
     if (failure !== undefined) return failure;
     this.mode = mode;

@@ -2,6 +2,7 @@
  * The keys that one connection watches. The partition owner detects writes to them. This file only tracks the watches,
  * each identified by the number of its WATCH command.
  */
+import { refusalToKeep } from '../../../common/memory/drawing.ts';
 import { fault } from '../../../common/fault.ts';
 import type { Key, Slot } from '../../../common/ids.ts';
 import { OR_LESS, scaledToMemory } from '../../../common/memory/limits.ts';
@@ -57,6 +58,8 @@ export class Watching {
     const fresh = keys.filter((key) => !this.#watchOf(key));
     const weight = fresh.reduce((sum, key) => sum + watchWeightOf(key), this.#weight);
     if (weight > watchedBytesMax()) return tooMany;
+    const shortage = refusalToKeep(weight);
+    if (shortage !== undefined) return shortage;
     this.#weight = weight;
     // A key keeps its first WATCH. Watching it again after a failover would make the new owner treat the current value
     // as the original.

@@ -10,6 +10,7 @@
  * Invariant: a write that wakes a waiter is evaluated only if every gateway with waiters has recently sent something.
  * Otherwise the clients of a gateway that died silently would keep consuming elements.
  */
+import { refusalToKeep, memoryOfArguments } from '../../../common/memory/drawing.ts';
 import { refusalIn } from '../../../common/fault.ts';
 import type { Key } from '../../../common/ids.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
@@ -47,13 +48,15 @@ const isNothing = (reply: Reply): boolean => reply === undefined || reply === NO
 export const hasLeft = (waiter: Waiter | undefined): boolean =>
   waiter?.isWithdrawn === true && waiter.since > 0;
 
-/** Blocks a command that found nothing. Returns the time at which it first blocked, or nil if it may not block. */
+/** Blocks a command that found nothing. Returns the time at which it first blocked, nil if it may not block, or an error. */
 export function block(
   { replica: { role }, readView }: PendingEntry,
   waiter: Waiter,
   command: BlockedCommand,
 ): Reply {
   if (waiter.isWithdrawn || role.kind !== 'owner') return NO_LIST;
+  const shortage = refusalToKeep(memoryOfArguments(command.args).bytes);
+  if (shortage !== undefined) return shortage;
   waiter.since ||= Math.floor(readView.now);
   (role.waiters ??= new Waiters()).add(waiter, command);
   return waiter.since;
