@@ -81,7 +81,7 @@ follow_access() {
     directive requirepass "$value"
   else
     read_variable ALLOW_EMPTY_PASSWORD
-    [ -z "$bitnami$value" ] || is_yes || refuse 'there is no password: set REDIS_PASSWORD, or ALLOW_EMPTY_PASSWORD=yes'
+    [ -z "$bitnami$value" ] || is_yes || refuse 'there is no password in the variables: set REDIS_PASSWORD, or ALLOW_EMPTY_PASSWORD=yes'
   fi
   follow ACLFILE aclfile
   if has ALLOW_REMOTE_CONNECTIONS && ! is_yes; then directive bind 127.0.0.1 -::1; fi
@@ -89,7 +89,12 @@ follow_access() {
 
 follow_disabled_commands() {
   if has DISABLE_COMMANDS; then
-    for command in $(echo "$value" | tr 'a-z, ' 'A-Z\n\n' | sort -u); do directive rename-command "$command" ''; done
+    for command in $(echo "$value" | tr 'a-z, ' 'A-Z\n\n' | sort -u); do
+      # A command can be renamed only once.
+      grep -Eiqs "^[[:space:]]*rename-command[[:space:]]+[\"']?${command}[\"'[:space:]]" \
+        "$root"/opt/bitnami/redis/mounted-etc/redis.conf "$root"/opt/bitnami/valkey/mounted-etc/valkey.conf ||
+        directive rename-command "$command" ''
+    done
   fi
 }
 
@@ -112,6 +117,7 @@ follow_bitnami() {
   if [ "$lines" != "$before" ]; then
     mounted=${lines#"$before"} lines=$before
     follow_access
+    follow_disabled_commands
     lines=$lines$mounted
     return 0
   fi

@@ -54,6 +54,18 @@ describe('a slave without free memory', () => {
     });
   });
 
+  it('runs no EXEC behind a WATCH that it has refused', () => {
+    const slave = slaveWith();
+    const replies = whileFull(() => slave.say(`WATCH ${'a'.repeat(3_000)}`, 'MULTI', 'SET a 1', 'EXEC'));
+    expect(replies[0]).to.match(LIMIT);
+    expect(slave.say('EXISTS a')).to.deep.equal([':0']);
+  });
+
+  it('gives an element to a blocking command with many keys', () => {
+    const slave = slaveWith('RPUSH q 1');
+    expect(whileFull(() => slave.say(`BLPOP ${'q '.repeat(30)}1`))).to.deep.equal(['*2 q 1']);
+  });
+
   it('refuses to read a long string', () => {
     const slave = slaveWith(`SET s ${'a'.repeat(2 * MIB)}`);
     expect(whileFull(() => slave.say('GETRANGE s 0 -1'))[0]).to.match(LIMIT);

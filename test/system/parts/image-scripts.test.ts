@@ -191,8 +191,12 @@ describe('the entry point of the image', () => {
     put('opt/bitnami/redis/mounted-etc/redis.conf', 'maxclients 99\n');
     expect(setupOf().redis.requirepass).to.equal('variable');
     put('opt/bitnami/redis/mounted-etc/redis.conf', 'rename-command FLUSHDB ""\n');
-    variables = { REDIS_PASSWORD: 'variable', REDIS_DISABLE_COMMANDS: 'FLUSHDB' };
-    expect(setupOf().redis.requirepass).to.equal('variable');
+    variables = { REDIS_PASSWORD: 'variable', REDIS_DISABLE_COMMANDS: 'FLUSHDB,FLUSHALL' };
+    expect(
+      JSON.stringify(configOf().renames)
+        .toLowerCase()
+        .match(/flush\w+/g),
+    ).to.have.members(['flushall', 'flushdb']);
     variables = { ALLOW_EMPTY_PASSWORD: 'no' };
     expect(refusal()).to.include('there is no password');
   });

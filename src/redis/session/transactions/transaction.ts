@@ -196,7 +196,7 @@ export class Transaction {
 
   /** Makes the next EXEC do nothing, because the client's watches may have been lost. */
   loseWatches(): void {
-    this.#isWatchLost = this.watching.size > 0;
+    this.#isWatchLost ||= this.watching.size > 0;
   }
 
   /** Whether commands are being queued: after MULTI and before its end. */
@@ -289,9 +289,15 @@ export class Transaction {
 
   #watch({ spec, args, database = 0 }: Taken, number: number): Step {
     const keys = keysIn(database, keysOf(spec, args));
+    const slotBefore = this.#slot;
     const refusal = this.#claim(keys);
     if (refusal !== undefined || this.#slot === undefined) return reply(refusal ?? crossSlot);
     const isNew = this.watching.add(keys, number, this.#slot);
+    if (isNew instanceof Failure) {
+      // A pipelining client does not wait for this reply, so its EXEC must not run unguarded.
+      this.#isWatchLost = true;
+      this.#slot = slotBefore;
+    }
     if (isNew !== true) return reply(isNew === false ? OK : isNew);
     return { kind: 'watch', watch: number, slot: this.#slot, database, keys: args.slice(1) };
   }
