@@ -4,7 +4,7 @@
  *
  *     a file differs from the same server's previous one ─► the difference changes `saved` and the users in force
  *     CONFIG REWRITE or ACL SAVE ─────────────────────────► `saved` becomes the users that were in force
- *     all files agree ────────────────────────────────────► `saved` becomes that file
+ *     all files agree, and none is older than `saved` ────► `saved` becomes that file
  *     all servers have restarted since the last command ──► the users in force become `saved`
  *
  * Invariants: a failover can only end a rotation. A server that joins with a file of its own only closes an open cluster.
@@ -20,21 +20,14 @@ import {
   fileOf,
   isNews,
   isPutBack,
+  type KnownMachine,
   machineOf,
   type UsersFile,
   withMachine,
   withoutReplaced,
 } from './machine-files.ts';
 import { declaredOf, isInForce, merged, usersBy, usersOfFile } from './merged-users.ts';
-import {
-  areAlike,
-  type Edit,
-  edited,
-  loginsOf,
-  passwordsOf,
-  rotatedBy,
-  withoutPasswords,
-} from './users-edit.ts';
+import { areAlike, edited, loginsOf, passwordsOf, rotatedBy, withoutPasswords } from './users-edit.ts';
 
 export interface Declared {
   readonly all: Users;
@@ -64,12 +57,12 @@ export function settled(
   const news = declarations.present.filter((one) => isNews(machineOf(configured, one), one));
   let state: Known = { all, configured };
   if (news.length === 0) {
-    const next = rotated(state, declarations);
+    const next = rotated(state, declarations, version);
     return next.configured.saved === configured.saved ? undefined : next;
   }
   for (const one of news) state = afterDeclaration(state, one, version);
   state = { ...state, configured: withoutReplaced(state.configured, declarations) };
-  return lapsed(agreed(rotated(state, declarations), version));
+  return lapsed(agreed(rotated(state, declarations, version), version));
 }
 
 /** Notes that a command has changed the users to `all`. */
@@ -83,7 +76,8 @@ export const afterCommand = ({ all, configured }: Declared): Configured | undefi
 /** The users after ACL LOAD, which ends all changes by commands. */
 export function loaded({ all, configured }: Known, file: DeclaredLines, version: number): Declared {
   const machines = configured.machines.map((one) => ({ ...one, predatesCommand: false }));
-  return lapsed({ all, configured: withSaved({ ...configured, machines, replaced: [] }, file, version) });
+  const next = withSaved({ ...configured, machines, replaced: [] }, file, version);
+  return lapsed({ all: usersBy(file, all, []), configured: next });
 }
 
 /** The users' part of the status. Undefined if all files agree, and their users are in force. */
@@ -104,7 +98,7 @@ function founded(all: Users, { present, hasEarlier = false }: Declarations): Dec
   let configured = NOTHING;
   for (const one of present) configured = withMachine(configured, one, { predatesCommand: false, lacks: [] });
   const saved = merged(configured.files.map(({ declared }) => declared));
-  const state = { all, configured: withSaved(configured, saved) };
+  const state = { all, configured: { ...withSaved(configured, saved, 0), savedAt: undefined } };
   if (!hasEarlier) return lapsed(state);
   // Versions without declarations do not record whether a command has changed the users, so those users are kept.
   const users = closed(state).all;
@@ -114,23 +108,27 @@ function founded(all: Users, { present, hasEarlier = false }: Declarations): Dec
 function afterDeclaration(before: Known, one: Declaration, version: number): Known {
   const known = machineOf(before.configured, one);
   const write = newWriteOf(before, one, version);
-  const state = write === undefined ? before : afterWrite(before, write);
+  const state = afterWrite(before, write);
   if (known === undefined || isPutBack(known, one)) return joined(closed(state), one, version);
   const previous = usersOfFile(write?.users ?? fileOf(before.configured, known));
   const isEdit = !areAlike(previous, usersOfFile(one.declared));
   const isSameRun = known.start === one.start && !isEdit;
   const next = isSameRun ? state : closed(state);
   const had = loginsOf(previous);
-  const lacks = (machineOf(next.configured, one) ?? known).lacks.filter((login) => !had.has(login));
-  const skipped = [...lacks, ...(one.unsure ?? []).filter((login) => !had.has(login))];
-  const edit = { previous, file: one.declared, skipped };
-  const { all, configured } = isEdit ? afterEdit(next, edit, version) : next;
+  const current = machineOf(next.configured, one) ?? known;
+  const lacks = current.lacks.filter((login) => !had.has(login));
   const has = loginsOf(usersOfFile(one.declared));
   const rest = {
     predatesCommand: isSameRun && known.predatesCommand,
     lacks: lacks.filter((login) => !has.has(login)),
   };
-  return { all, configured: withMachine(configured, one, rest) };
+  const { fileAt, predates } = current;
+  if (!isEdit)
+    return { ...next, configured: withMachine(next.configured, one, { ...rest, fileAt, predates }) };
+  const skipped = [...lacks, ...(one.unsure ?? []).filter((login) => !had.has(login))];
+  const { all, configured } = afterEdit(next, { previous, file: one.declared, skipped }, version);
+  const marked = withOlderFiles(configured, one.declared, configured.saved !== next.configured.saved);
+  return { all, configured: withMachine(marked, one, { ...rest, fileAt: version }) };
 }
 
 /** A new server's file counts only in an open cluster whose configuration no operator has changed. */
@@ -142,7 +140,10 @@ function joined(before: Known, one: Declaration, version: number): Known {
   const { all, configured } = counts ? afterEdit(before, edit, version) : before;
   const has = loginsOf(file);
   const lacks = [...loginsOf(usersOfFile(configured.saved))].filter((login) => !has.has(login));
-  return { all, configured: withMachine(configured, one, { predatesCommand: false, lacks }) };
+  return {
+    all,
+    configured: withMachine(configured, one, { predatesCommand: false, fileAt: version, lacks }),
+  };
 }
 
 interface Write {
@@ -170,10 +171,23 @@ function earlierWriteOf({ all, configured }: Known, one: Declaration, version: n
   return { users: declared, savedAt: isInForce(declared, all) ? version - 1 : undefined };
 }
 
-/** A save that arrives after a later edit, save or agreement is void. */
-function afterWrite({ all, configured }: Known, { users, savedAt }: Write): Known {
-  if (savedAt === undefined || savedAt < (configured.savedAt ?? 0)) return { all, configured };
-  return { all, configured: withSaved({ ...configured, replaced: [] }, users, savedAt) };
+/**
+ * A save that arrives after a later change of the saved users is void. If only rotations have ended since, it counts
+ * without their passwords: the servers that follow a CONFIG REWRITE may end one before the save itself is heard.
+ */
+function afterWrite({ all, configured }: Known, write: Write | undefined): Known {
+  if (write?.savedAt === undefined) return { all, configured };
+  const { users, savedAt } = write;
+  const { savedAt: changedAt = 0, ended } = configured;
+  if (savedAt < (ended?.since ?? changedAt)) return { all, configured };
+  const machines = configured.machines.map((one): KnownMachine =>
+    (one.fileAt ?? 0) > savedAt ? one : { ...one, predates: 'save' },
+  );
+  const next = { ...configured, machines, replaced: [] };
+  if (ended === undefined || savedAt >= changedAt)
+    return { all, configured: withSaved(next, users, savedAt) };
+  const left = declaredOf(withoutPasswords(usersOfFile(users), new Set(ended.logins)), users.kind === 'set');
+  return { all, configured: { ...withSaved(next, left, changedAt), ended: { ...ended, since: savedAt } } };
 }
 
 interface FileEdit {
@@ -193,7 +207,7 @@ function afterEdit(
   const edit = { before: previous, after: usersOfFile(file) };
   const names = rotatedBy(edit);
   const counted = { ...edit, skipped: new Set([...skipped, ...passwordsOf(previous, names)]) };
-  const before = baseOf({ all, configured }, counted);
+  const before = usersOfFile(configured.saved);
   const after = edited(before, counted);
   const had = loginsOf(previous);
   const has = loginsOf(edit.after);
@@ -213,14 +227,22 @@ function afterEdit(
   };
 }
 
-/** The users that an edit changes. A first configuration that gives `default` no password has the one in force. */
-function baseOf({ all, configured: { saved } }: Known, edit: Edit): Users {
-  const keepsDefault = saved === undefined && isOpen(edited(openUsers, edit));
-  return keepsDefault ? usersBy(undefined, all, [...all.keys()]) : usersOfFile(saved);
+/**
+ * Notes that the files are older than an edit, except those like the edited `file`: the operator has just written that.
+ * A file that is older than a save needs an edit of its own.
+ */
+function withOlderFiles(before: Configured, file: DeclaredUsers | undefined, isChange: boolean): Configured {
+  const machines = before.machines.map((one): KnownMachine => {
+    if (one.predates === 'save') return one;
+    const isAlike = areAlike(usersOfFile(fileOf(before, one)), usersOfFile(file));
+    if (isAlike) return { ...one, predates: undefined };
+    return isChange ? { ...one, predates: 'edit' } : one;
+  });
+  return { ...before, machines };
 }
 
 /** Ends the rotation of each replaced password that no file has any more. A minority that is down does not count. */
-function rotated({ all, configured }: Known, { present }: Declarations): Known {
+function rotated({ all, configured }: Known, { present }: Declarations, version: number): Known {
   const { saved, machines } = configured;
   if (saved === undefined || configured.replaced.length === 0) return { all, configured };
   const running = machines.filter(({ store }) => present.some((one) => one.store === store));
@@ -235,21 +257,26 @@ function rotated({ all, configured }: Known, { present }: Declarations): Known {
   const left = loginsOf(after);
   const next = { ...configured, replaced: configured.replaced.filter((login) => left.has(login)) };
   if (areAlike(before, after)) return { all, configured: next };
+  const { since, logins } = configured.ended ?? { since: configured.savedAt ?? 0, logins: [] };
+  const ended = { since, logins: [...logins, ...configured.replaced.filter((login) => !left.has(login))] };
   return {
     all: edited(all, { before, after }),
-    configured: withSaved(next, declaredOf(after, saved.kind === 'set')),
+    configured: { ...withSaved(next, declaredOf(after, saved.kind === 'set'), version), ended },
   };
 }
 
-/** Files that all agree are the configuration. If that changes it, earlier saves are void. */
+/** Files that all agree are the configuration. They overrule it only if none of them is older than it. */
 function agreed({ all, configured }: Known, version: number): Known {
-  const { saved, savedAt, machines, files } = configured;
+  const { saved, machines, files } = configured;
   const file = (files.find(({ declared }) => declared.kind === saved?.kind) ?? files[0])?.declared;
   const isAgreed = files.every(({ declared }) => firstAlike(configured, declared) === files[0]);
   const isEverywhere = file === undefined || machines.every(({ digest }) => digest !== undefined);
   if (!isAgreed || !isEverywhere) return { all, configured };
   const isNew = file?.kind !== saved?.kind || !areAlike(usersOfFile(file), usersOfFile(saved));
-  return { all, configured: withSaved({ ...configured, replaced: [] }, file, isNew ? version : savedAt) };
+  if (!isNew) return { all, configured: { ...configured, replaced: [], saved: file } };
+  const isOutdated = machines.some(({ predates }) => predates !== undefined);
+  if (isOutdated && !areAlike(usersOfFile(file), usersOfFile(saved))) return { all, configured };
+  return { all, configured: withSaved({ ...configured, replaced: [] }, file, version) };
 }
 
 /** Files agree if they have the same users, be it by `requirepass` or by `user` lines. */
@@ -269,7 +296,16 @@ function lapsed(state: Known): Known {
   return { all, configured: { ...state.configured, named: [...new Set([...left, ...lines])] } };
 }
 
-const savedUsers = ({ all, configured: { saved, named } }: Known): Users => usersBy(saved, all, named);
+/** The users once the changes by commands end. That opens a cluster only if every file does; else `default` stays. */
+function savedUsers({ all, configured }: Known): Users {
+  const users = usersBy(configured.saved, all, configured.named);
+  if (isOpen(all) || !isOpen(users)) return users;
+  const files = configured.machines.map((one) => fileOf(configured, one));
+  const mayOpen = files.every((file) => file !== undefined && isOpen(usersOfFile(file)));
+  if (mayOpen) return users;
+  const kept = usersBy(undefined, all, [...all.keys()]);
+  return new Map([...kept, ...[...users].filter(([name]) => name !== DEFAULT_USER)]);
+}
 
 /** Makes the user `default` need a password again, if the configuration gives it one. */
 function closed(state: Known): Known {
@@ -282,12 +318,8 @@ function closed(state: Known): Known {
   return { all: new Map(all).set(DEFAULT_USER, userWith(DEFAULT_USER, { ...user, ...login })), configured };
 }
 
-/** Replaces the configuration, and notes which of its new logins each server's file lacks. */
-function withSaved(
-  before: Configured,
-  saved: DeclaredUsers | undefined,
-  savedAt = before.savedAt,
-): Configured {
+/** Replaces the configuration, which voids the saves before `savedAt`. Notes which of its new logins each server's file lacks. */
+function withSaved(before: Configured, saved: DeclaredUsers | undefined, savedAt: number): Configured {
   const had = loginsOf(usersOfFile(before.saved));
   const gained = [...loginsOf(usersOfFile(saved))].filter((login) => !had.has(login));
   const machines = before.machines.map((one) => {
@@ -296,5 +328,5 @@ function withSaved(
     const lacks = new Set([...one.lacks, ...gained.filter((login) => !has.has(login))]);
     return { ...one, lacks: [...lacks].slice(-LACKS_MAX) };
   });
-  return { ...before, saved, savedAt, machines };
+  return { ...before, saved, savedAt, ended: undefined, machines };
 }

@@ -42,6 +42,10 @@ export interface KnownMachine extends Machine {
   readonly writtenId?: number | undefined;
   /** Whether the server has been neither restarted nor edited since a command last changed the users (S5). */
   readonly predatesCommand: boolean;
+  /** The version of the settings record at which this file was last edited, or its server joined. */
+  readonly fileAt?: number | undefined;
+  /** What has changed the saved users since this file was last edited. Such a file cannot overrule them (S4). */
+  readonly predates?: 'save' | 'edit' | undefined;
   /**
    * The logins (`users-edit.ts`) that the cluster's configuration has gained, and this server's file has not. When the
    * file gains one, the file is only catching up, and the login may have been revoked meanwhile.
@@ -60,12 +64,14 @@ export interface Configured {
    * a user or a password.
    */
   readonly saved?: DeclaredUsers | undefined;
-  /** The version of the settings record at the last edit, save or new agreement. Undefined if there has been none. */
+  /** The version of the settings record at the last save or change of `saved`. Undefined if there has been none. */
   readonly savedAt?: number | undefined;
   /** The users that came from `user` lines, and so are deleted when the configuration has no such lines any more. */
   readonly named: readonly string[];
   /** The passwords in `saved` that an edit has replaced. They are valid until the last running server drops them. */
   readonly replaced: readonly string[];
+  /** The passwords whose rotations have ended after the version `since`, if nothing else has changed `saved`. */
+  readonly ended?: { readonly since: number; readonly logins: readonly string[] } | undefined;
   /** The known servers, the most recently heard first. */
   readonly machines: readonly KnownMachine[];
   /** The declared users for each distinct digest in `machines`. */
@@ -107,7 +113,7 @@ export const isPutBack = ({ revision }: KnownMachine, { revisions }: Declaration
 export function withMachine(
   before: Configured,
   { store, name, start, serial, digest, declared, revisions, written }: Declaration,
-  rest: Pick<KnownMachine, 'predatesCommand' | 'lacks'>,
+  rest: Pick<KnownMachine, 'predatesCommand' | 'fileAt' | 'predates' | 'lacks'>,
 ): Configured {
   const machine = {
     store,

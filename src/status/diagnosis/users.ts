@@ -6,7 +6,7 @@ import { wordingOf } from '../text/machine-words.ts';
 import type { Phrase } from '../../common/text/phrase.ts';
 
 const ALIKE =
-  'send CONFIG REWRITE, or ACL SAVE to each server; or give every server the same requirepass, user lines or files, and restart those that you have changed';
+  'CONFIG REWRITE or ACL SAVE at any server keeps the users in force. To make the files alike, give every server the same requirepass, user lines or files, and restart those that you have changed';
 const SAVE =
   'to keep the change, send CONFIG REWRITE or ACL SAVE, or make it in the configuration of every server';
 

@@ -4,6 +4,7 @@ import type { Bug } from '../bug.ts';
 const file = 'src/coordination/settings/declared-users.ts';
 const FILES = 'src/coordination/settings/machine-files.ts';
 const SIMULATION = 'test/simulation/users/trial.test.ts';
+const OLDER = 'test/coordination/settings/machine-files.test.ts';
 const test = 'test/coordination/settings/declared-users.test.ts';
 
 export const users: readonly Bug[] = [
@@ -83,7 +84,22 @@ export const users: readonly Bug[] = [
     rule: 'S4',
     leavesOut: 'A machine that returns after all were replaced brings back the password that it once saved.',
     test,
-    edits: [{ file, find: 'isNew ? version : savedAt', replace: 'savedAt' }],
+    edits: [{ file, find: 'saved, savedAt, ended:', replace: 'saved, ended:' }],
+  },
+  {
+    name: 'late-save-undoes-a-rotation',
+    rule: 'S4',
+    leavesOut: 'A save from the middle of a rotation brings the replaced password back for good.',
+    test: OLDER,
+    edits: [{ file, find: 'new Set(ended.logins)', replace: 'new Set()' }],
+  },
+  {
+    name: 'old-files-overrule-a-save',
+    rule: 'S4',
+    leavesOut:
+      'When the machine that has saved the users gets its old file back, revoked passwords work again.',
+    test: SIMULATION,
+    edits: [{ file, find: 'if (isOutdated &&', replace: 'if (false &&' }],
   },
   {
     name: 'only-file-is-the-configuration',
@@ -94,10 +110,10 @@ export const users: readonly Bug[] = [
   },
   {
     name: 'first-user-line-opens',
-    rule: 'S4',
+    rule: 'S5',
     leavesOut: 'A first line for another user takes the password of a command from the user default.',
-    test: SIMULATION,
-    edits: [{ file, find: 'return keepsDefault ?', replace: 'return false ?' }],
+    test: OLDER,
+    edits: [{ file, find: 'if (mayOpen) return', replace: 'if (true) return' }],
   },
   {
     name: 'rotation-outlives-its-last-machine',

@@ -47,6 +47,12 @@ export class LastWord {
   readonly #heardWords = new Set<Word>();
   /** The machines that have been neither restarted nor edited since the last command. */
   #unchanged = new Set<number>();
+  /** The machines that have been neither replaced nor edited since the last save. Their files cannot overrule it. */
+  #outdated = new Set<number>();
+  /** When the leader heard that each machine had joined or been edited. */
+  readonly #fileAt = new Map<number, number>();
+  /** The machines whose files may be too old to count in an agreement, or may not: not every edit is a change. */
+  #older = new Set<number>();
   /** When the leader last heard of an edit or a new agreement, or the time of the last save. A save of earlier users may be void. */
   #newsAt = 0;
   /** Whether all files have ceased to name users, and nothing was saved since. Changes by commands may then last. */
@@ -74,8 +80,7 @@ export class LastWord {
     for (const [at, truth] of news) this.#hear(at, truth, now);
     const files = [...this.#machines.values()].map(({ passwords }) => passwords);
     if (isFounding) this.#saved = new Set(files.flat());
-    if (news.length > 0 && new Set(files.map((file) => file.toSorted().join())).size === 1)
-      this.#agree(files.flat(), now);
+    if (news.length > 0 && this.#areAgreed(files)) this.#agree(files.flat(), now);
     const running = [...this.#machines].filter(([at, one]) => truths.get(at)?.directory === one.directory);
     const counted = 2 * running.length > files.length ? running.map(([, one]) => one.passwords) : files;
     this.#endRotations(counted.flat(), users, now);
@@ -110,11 +115,38 @@ export class LastWord {
       // A machine that joins with a save that it has edited since may bring neither.
       const mayBeVoid = isJoining && endsWithEdit(truth);
       if (word.kind === 'save') this.#hearSave(mayBeVoid ? { ...word, at: 0 } : word, now);
-      else if (!isJoining)
+      else if (!isJoining) {
+        this.#noteEdited(at, truth, now);
         this.#hearEdit({ ...word, removed: word.removed.filter((one) => had.includes(one)) }, truth, now);
+      }
     }
+    this.#noteJoined(at, { isJoining, isLater }, now);
     if (known?.start !== truth.start) this.#unchanged.delete(at);
     this.#machines.set(at, truth);
+  }
+
+  /** A machine that was put back to a snapshot may count as a new one. */
+  #noteJoined(
+    at: number,
+    { isJoining, isLater }: Record<'isJoining' | 'isLater', boolean>,
+    now: number,
+  ): void {
+    if (!isJoining && isLater) return;
+    this.#outdated.delete(at);
+    if (isJoining) this.#older.delete(at);
+    else this.#older.add(at);
+    this.#fileAt.set(at, now);
+  }
+
+  #noteEdited(at: number, truth: Truth, now: number): void {
+    this.#outdated.delete(at);
+    this.#fileAt.set(at, now);
+    this.#older = new Set(this.#machines.keys());
+    if (this.#machines.get(at)?.passwords.join() !== truth.passwords.join()) this.#older.delete(at);
+  }
+
+  #areAgreed(files: readonly (readonly string[])[]): boolean {
+    return this.#outdated.size === 0 && new Set(files.map((file) => file.toSorted().join())).size === 1;
   }
 
   #agree(passwords: readonly string[], now: number): void {
@@ -122,11 +154,16 @@ export class LastWord {
     const isSame =
       this.#saved.size === new Set(passwords).size && passwords.every((one) => this.#saved.has(one));
     if (!isSame) this.#newsAt = now;
-    this.#save(passwords, now);
+    this.#save(this.#older.size === 0 ? passwords : [...this.#saved, ...passwords], now);
   }
 
   #hearSave({ at, passwords }: Word & { readonly kind: 'save' }, now: number): void {
     if (at > this.#newsAt) this.#isUnsaved = false;
+    for (const machine of this.#machines.keys()) {
+      const isOlder = (this.#fileAt.get(machine) ?? 0) < at;
+      if (isOlder && at > this.#newsAt) this.#outdated.add(machine);
+      else if (isOlder || at === 0) this.#older.add(machine);
+    }
     this.#save(at > this.#newsAt ? passwords : [...this.#saved, ...passwords], now);
     this.#newsAt = Math.max(this.#newsAt, at);
   }

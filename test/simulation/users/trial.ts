@@ -6,6 +6,7 @@
  */
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import type { UsersNote } from '../../../src/common/users-notes.ts';
+import { areAlike } from '../../../src/coordination/settings/users-edit.ts';
 import type { UsersChange } from '../../../src/redis/users/change.ts';
 import { openUsers, type Users } from '../../../src/redis/users/users.ts';
 import { Dice } from '../../comparison/dice.ts';
@@ -181,8 +182,8 @@ export class UsersTrial {
     const how = ['crashes before it writes', 'crashes after it writes'][crash] ?? 'writes';
     this.#tell(`m${machine.at} ${how} ${passwordsIn(users).join()} for ${isOwn ? 'its client' : 'another'}`);
     run.declarer.note({ kind: 'writing', ...note });
-    if (crash !== 0 || saved.file.text === machine.file.text) {
-      machine.file = run.file = saved.file;
+    if (crash !== 0) machine.file = run.file = saved.file;
+    if (areAlike(saved.file.users, machine.file.users)) {
       // A save that ends in a crash is not acknowledged, so it may be void.
       const word = { kind: 'save', at: crash > 1 ? at : 0, passwords: passwordsIn(users) } as const;
       if (isOwn) machine.words = [...machine.words, word];

@@ -1,0 +1,70 @@
+import { expect } from 'chai';
+
+import { ADMIN, APP, lines, password, stepsOf, three } from './machines.ts';
+
+describe('the saved users, beside older files and saves,', () => {
+  it('keep a save or an edit when its only file is replaced by the old one', () => {
+    const old = lines(ADMIN, 'u on >d', 'v on >e');
+    const file = lines(ADMIN, 'u on >f');
+    for (const machines of [
+      three(old).setUser('u resetpass >f').save(1, file),
+      three(old).edit(1, lines(ADMIN, 'u on')).edit(1, file),
+    ]) {
+      stepsOf(machines.join(1, old));
+      expect(stepsOf(machines)).to.deep.equal(Array(3).fill('default:a u:f'));
+      for (const at of [0, 1, 2]) machines.join(at, lines('default on >b ~* &* +@all'));
+      expect(machines.logins).to.equal('default:b');
+    }
+  });
+
+  it('keep a save when a late edit makes the files agree', () => {
+    const machines = three(password('>a')).kill(2).restart(0, password('>b')).restart(1, password('>b'));
+    machines.setUser('default resetpass >c').save(0, password('>c')).join(0, password('>b'));
+    expect(stepsOf(machines.restart(2, password('>b')))).to.deep.equal(Array(3).fill('default:c'));
+  });
+
+  it('are those of new machines, although a save is heard after the first has joined', () => {
+    const machines = three(password('>a'));
+    machines.step(2, { kind: 'written', users: password('>a'), savedAt: machines.version }).kill(2);
+    machines.join(0, password('>b')).restart(2).join(1, password('>b'));
+    expect(machines.join(2, password('>b')).logins).to.equal('default:b');
+  });
+
+  it('open again when the only edit is taken back', () => {
+    const machines = three(password('nopass')).edit(0, password('>a'));
+    expect(machines.edit(0, password('nopass')).logins).to.equal('default:*');
+  });
+
+  describe('after a rotation has ended', () => {
+    it('take no save of both passwords from a replaced machine that returns', () => {
+      const machines = three(password('>a')).edit(0, password('>b')).save(0, password('>a >b'));
+      const comeBack = machines.snapshot(0);
+      machines.edit(1, password('>b')).edit(2, password('>b')).join(0, password('>b'));
+      expect(stepsOf(comeBack(password('>a >b')))).to.deep.equal(Array(3).fill('default:b'));
+    });
+
+    it('take no save of both passwords from a machine that died before it declared it', () => {
+      const machines = three(password('>a')).edit(0, password('>b')).edit(1, password('>b'));
+      machines.step(2, { kind: 'written', users: password('>a >b'), savedAt: machines.version }).kill(2);
+      expect(stepsOf(machines.restart(2))).to.deep.equal(Array(3).fill('default:b'));
+    });
+  });
+});
+
+describe('the user default, while some files name no user,', () => {
+  it('saves no password of default when one file gains a user', () => {
+    const machines = three(undefined).setUser('default >b').restart(2, lines(APP));
+    expect(stepsOf(machines.setUser('default resetpass >c'))).to.deep.equal(Array(3).fill('app:c default:c'));
+  });
+
+  it('opens by a restart only when all files say so', () => {
+    const machines = three(undefined).restart(2, lines(APP)).setUser('default >b');
+    expect(stepsOf(machines)).to.deep.equal(Array(3).fill('app:c default:b'));
+    expect(stepsOf(machines, lines(APP)).at(-1)).to.equal('app:c default:*');
+  });
+
+  it('locks nobody out when one file gains a user while default is off', () => {
+    const machines = three(undefined).setUser('own on >d +@all').setUser('default off >b');
+    expect(stepsOf(machines.restart(2, lines(APP))).at(-1)).to.equal('app:c default:b own:d');
+  });
+});
