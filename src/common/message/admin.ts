@@ -197,6 +197,8 @@ export interface UsersStatus {
   readonly groups: readonly (readonly string[])[];
   /** Whether the users were changed at runtime, so that they differ from the declared users. */
   readonly isOverridden: boolean;
+  /** Whether all servers declare the same users, but a later save or edit has others. Left out if not, and by earlier versions. */
+  readonly areFilesOutdated?: boolean;
 }
 
 /** The reply to `PIAZZA STATUS` and HTTP `/status`, and the output of `piazza-client status --json`. */
@@ -499,7 +501,9 @@ const status = record<Status>({
   maxmemory: optional(maxmemory),
   dump: optional(oneOf('choosing', 'loading')),
   move: optional(move),
-  users: optional(record<UsersStatus>({ groups: all(all(phrase)), isOverridden: flag })),
+  users: optional(
+    record<UsersStatus>({ groups: all(all(phrase)), isOverridden: flag, areFilesOutdated: optional(flag) }),
+  ),
 });
 const where = record<Where>({
   key: phrase,

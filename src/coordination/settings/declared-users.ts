@@ -80,7 +80,7 @@ export function loaded({ all, configured }: Known, file: DeclaredLines, version:
   return lapsed({ all: usersBy(file, all, []), configured: next });
 }
 
-/** The users' part of the status. Undefined if all files agree, and their users are in force. */
+/** The users' part of the status. Undefined if all files have the saved users, and those are in force. */
 export function usersStatusOf({ all, configured = NOTHING }: Declared): UsersStatus | undefined {
   const groups = new Map<string | undefined, readonly string[]>();
   for (const one of configured.machines) {
@@ -88,9 +88,12 @@ export function usersStatusOf({ all, configured = NOTHING }: Declared): UsersSta
     groups.set(digest, [...(groups.get(digest) ?? []), one.name]);
   }
   const isOverridden = isCommandKept(configured) && !areAlike(all, savedUsers({ all, configured }));
-  if (groups.size <= 1 && !isOverridden) return undefined;
+  const file = usersOfFile(configured.files[0]?.declared);
+  const areFilesOutdated = groups.size === 1 && !areAlike(file, usersOfFile(configured.saved));
+  if (groups.size <= 1 && !isOverridden && !areFilesOutdated) return undefined;
   const sorted = [...groups.values()].map((names) => names.toSorted());
-  return { groups: sorted.sort(([a = ''], [b = '']) => a.localeCompare(b)), isOverridden };
+  sorted.sort(([a = ''], [b = '']) => a.localeCompare(b));
+  return { groups: sorted, isOverridden, ...(areFilesOutdated && { areFilesOutdated }) };
 }
 
 /** The first configuration is merged from the files of the servers that are there. */
@@ -174,19 +177,23 @@ function earlierWriteOf({ all, configured }: Known, one: Declaration, version: n
 /**
  * A save that arrives after a later change of the saved users is void. If only rotations have ended since, it counts
  * without their passwords: the servers that follow a CONFIG REWRITE may end one before the save itself is heard.
+ * A save that changes nothing outdates no file, and lets rotations go on.
  */
 function afterWrite({ all, configured }: Known, write: Write | undefined): Known {
   if (write?.savedAt === undefined) return { all, configured };
   const { users, savedAt } = write;
   const { savedAt: changedAt = 0, ended } = configured;
   if (savedAt < (ended?.since ?? changedAt)) return { all, configured };
+  const isLate = ended !== undefined && savedAt < changedAt;
+  const left = isLate
+    ? declaredOf(withoutPasswords(usersOfFile(users), new Set(ended.logins)), users.kind === 'set')
+    : users;
+  const isChange = !areAlike(usersOfFile(left), usersOfFile(configured.saved));
   const machines = configured.machines.map((one): KnownMachine =>
     (one.fileAt ?? 0) > savedAt ? one : { ...one, predates: 'save' },
   );
-  const next = { ...configured, machines, replaced: [] };
-  if (ended === undefined || savedAt >= changedAt)
-    return { all, configured: withSaved(next, users, savedAt) };
-  const left = declaredOf(withoutPasswords(usersOfFile(users), new Set(ended.logins)), users.kind === 'set');
+  const next = isChange ? { ...configured, machines, replaced: [] } : configured;
+  if (!isLate) return { all, configured: withSaved(next, left, savedAt) };
   return { all, configured: { ...withSaved(next, left, changedAt), ended: { ...ended, since: savedAt } } };
 }
 
@@ -265,7 +272,7 @@ function rotated({ all, configured }: Known, { present }: Declarations, version:
   };
 }
 
-/** Files that all agree are the configuration. They overrule it only if none of them is older than it. */
+/** Files that all agree are the configuration. */
 function agreed({ all, configured }: Known, version: number): Known {
   const { saved, machines, files } = configured;
   const file = (files.find(({ declared }) => declared.kind === saved?.kind) ?? files[0])?.declared;
@@ -274,9 +281,18 @@ function agreed({ all, configured }: Known, version: number): Known {
   if (!isAgreed || !isEverywhere) return { all, configured };
   const isNew = file?.kind !== saved?.kind || !areAlike(usersOfFile(file), usersOfFile(saved));
   if (!isNew) return { all, configured: { ...configured, replaced: [], saved: file } };
-  const isOutdated = machines.some(({ predates }) => predates !== undefined);
-  if (isOutdated && !areAlike(usersOfFile(file), usersOfFile(saved))) return { all, configured };
+  if (!mayOverrule(configured, usersOfFile(file))) return { all, configured };
   return { all, configured: withSaved({ ...configured, replaced: [] }, file, version) };
+}
+
+/** Files that are older than a save cannot change the saved users. Those older than an edit can only remove passwords. */
+function mayOverrule({ saved, machines }: Configured, file: Users): boolean {
+  const users = usersOfFile(saved);
+  if (machines.every(({ predates }) => predates === undefined)) return true;
+  if (machines.some(({ predates }) => predates === 'save')) return areAlike(users, file);
+  const has = loginsOf(file);
+  const missing = [...loginsOf(users)].filter((login) => !has.has(login));
+  return areAlike(withoutPasswords(users, new Set(missing)), file);
 }
 
 /** Files agree if they have the same users, be it by `requirepass` or by `user` lines. */

@@ -18,3 +18,11 @@ export const overriddenText = ({ isOverridden }: UsersStatus): string | undefine
   isOverridden
     ? 'users or passwords were changed at run time: the configuration applies again once every server has restarted'
     : undefined;
+
+export const outdatedText = ({ areFilesOutdated }: UsersStatus): string | undefined =>
+  areFilesOutdated === true
+    ? "the servers' configurations agree, but differ from the saved users, which come from a later save or edit"
+    : undefined;
+
+export const OUTDATED_ADVICE =
+  'send CONFIG REWRITE or ACL SAVE again, or put the saved users into the configuration of every server';

@@ -1,6 +1,11 @@
 import { expect } from 'chai';
 
+import { usersStatusOf } from '../../../src/coordination/settings/declared-users.ts';
+import type { Observations } from '../../../src/status/diagnosis/observations.ts';
+import { usersFindings } from '../../../src/status/diagnosis/users.ts';
 import { ADMIN, APP, lines, password, stepsOf, three } from './machines.ts';
+
+const admin = (passwords: string) => lines(`default on ${passwords} ~* &* +@all`);
 
 describe('the saved users, beside older files and saves,', () => {
   it('keep a save or an edit when its only file is replaced by the old one', () => {
@@ -28,6 +33,49 @@ describe('the saved users, beside older files and saves,', () => {
     machines.step(2, { kind: 'written', users: password('>a'), savedAt: machines.version }).kill(2);
     machines.join(0, password('>b')).restart(2).join(1, password('>b'));
     expect(machines.join(2, password('>b')).logins).to.equal('default:b');
+  });
+
+  it('are those of new machines, although a save that changes nothing comes between them', () => {
+    const machines = three(admin('>a')).join(0, admin('>b')).save(2, admin('>a'));
+    expect(machines.join(1, admin('>b')).join(2, admin('>b')).logins).to.equal('default:b');
+  });
+
+  it('lose a replaced password, although a save that changes nothing has it', () => {
+    const saved = () =>
+      three(admin('>a')).restart(0, admin('>b')).restart(1, admin('>b')).save(2, admin('>a >b'));
+    expect([saved().join(2, admin('>b')).logins, saved().kill(2).logins]).to.deep.equal([
+      'default:b',
+      'default:b',
+    ]);
+  });
+
+  it('lose the passwords that no file has, although a file is older than an edit', () => {
+    const machines = three(password('>a')).join(0, password('>b')).edit(1, password('>a >b'));
+    expect(machines.join(1, password('>b')).join(2, password('>b')).logins).to.equal('default:b');
+    expect(three(password('>a')).restart(0, password('>b')).join(0, password('>a')).logins).to.equal(
+      'default:a',
+    );
+  });
+
+  it('lose no password to files that are older than its save', () => {
+    const machines = three(password('>a')).setUser('default >b').save(0, password('>a >b'));
+    expect(stepsOf(machines.join(0, password('>a')))).to.deep.equal(Array(3).fill('default:ab'));
+  });
+
+  it('are said to differ from files that all agree, until they are saved again', () => {
+    const machines = three(password('>a')).setUser('default resetpass >b').save(0, password('>b'));
+    expect(usersStatusOf(machines.state)).not.to.have.property('areFilesOutdated');
+    const users = usersStatusOf(machines.join(0, password('>a')).state);
+    expect(users).to.deep.equal({
+      groups: [['m0', 'm1', 'm2']],
+      isOverridden: false,
+      areFilesOutdated: true,
+    });
+    expect(machines.log.at(-1)).to.match(/differ from the saved users.*ACL SAVE again/);
+    const findings = usersFindings({ status: { users, slaves: [] } } as unknown as Observations);
+    expect(findings.map(({ text, advice }) => `${text}: ${advice}`)).to.deep.equal([machines.log.at(-1)]);
+    machines.save(0, password('>b')).follow(1, password('>b')).follow(2, password('>b'));
+    expect(usersStatusOf(machines.state)).to.equal(undefined);
   });
 
   it('open again when the only edit is taken back', () => {

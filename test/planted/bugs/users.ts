@@ -99,7 +99,7 @@ export const users: readonly Bug[] = [
     leavesOut:
       'When the machine that has saved the users gets its old file back, revoked passwords work again.',
     test: SIMULATION,
-    edits: [{ file, find: 'if (isOutdated &&', replace: 'if (false &&' }],
+    edits: [{ file, find: 'if (!mayOverrule(', replace: 'if (false && !mayOverrule(' }],
   },
   {
     name: 'only-file-is-the-configuration',
