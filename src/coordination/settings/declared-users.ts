@@ -11,6 +11,7 @@
  */
 import type { UsersStatus } from '../../common/message/admin.ts';
 import type { DeclaredLines, DeclaredUsers } from '../../common/message/servers.ts';
+import type { User } from '../../redis/users/rights.ts';
 import { DEFAULT_USER, userWith } from '../../redis/users/user.ts';
 import { isOpen, openUsers, type Users } from '../../redis/users/users.ts';
 import {
@@ -27,7 +28,16 @@ import {
   withoutReplaced,
 } from './machine-files.ts';
 import { declaredOf, isInForce, merged, usersBy, usersOfFile } from './merged-users.ts';
-import { areAlike, edited, loginsOf, passwordsOf, rotatedBy, withoutPasswords } from './users-edit.ts';
+import {
+  areAlike,
+  type Edit,
+  edited,
+  gainedBy,
+  loginsOf,
+  passwordsOf,
+  rotatedBy,
+  withoutPasswords,
+} from './users-edit.ts';
 
 export interface Declared {
   readonly all: Users;
@@ -58,7 +68,7 @@ export function settled(
   let state: Known = { all, configured };
   if (news.length === 0) {
     const next = rotated(state, declarations, version);
-    return next.configured.saved === configured.saved ? undefined : next;
+    return next.configured === configured ? undefined : next;
   }
   for (const one of news) state = afterDeclaration(state, one, version);
   state = { ...state, configured: withoutReplaced(state.configured, declarations) };
@@ -223,15 +233,31 @@ function afterEdit(
   const isNew = !areAlike(before, after);
   // A new rotation also replaces the passwords that the configuration has from other files.
   const old = passwordsOf(before, names).filter((login) => had.has(login) || (isNew && !has.has(login)));
-  const replaced = [...new Set([...configured.replaced, ...old])].filter((login) => !isRestored(login));
-  const next = { ...configured, replaced };
   const left = new Map([...all].filter(([name]) => edit.after.has(name) || !previous.has(name)));
-  if (!isNew) return { all: left, configured: next };
+  const unsaved = edited(left, { ...counted, ...unsavedPartOf(configured, edit) });
+  const users = edited(unsaved, { before, after });
+  // A new password also replaces those of the file that are in force, but not saved.
+  const gained = new Set(gainedBy(all, users));
+  const renewed = names.filter((name) => passwordsOf(users, [name]).some((login) => gained.has(login)));
+  const ending = [...old, ...passwordsOf(all, renewed).filter((login) => had.has(login))];
+  const replaced = [...new Set([...configured.replaced, ...ending])].filter((login) => !isRestored(login));
+  const spared = configured.spared?.filter(
+    (login) => configured.replaced.includes(login) && !ending.includes(login),
+  );
+  const next = withLacks({ ...configured, replaced, spared }, gainedBy(left, unsaved));
+  if (!isNew) return { all: users, configured: next };
   const mayBePassword = file.kind === 'set' || configured.saved?.kind !== 'replace';
-  return {
-    all: edited(left, { before, after }),
-    configured: withSaved(next, declaredOf(after, mayBePassword), version),
-  };
+  return { all: users, configured: withSaved(next, declaredOf(after, mayBePassword), version) };
+}
+
+/** The part of an edit that changes users who are not saved, and that no other file has had before. */
+function unsavedPartOf({ saved, files }: Configured, { before, after }: Edit): Edit {
+  const isFirst = ({ name, line }: User): boolean =>
+    files.every(({ declared }) => usersOfFile(declared).get(name)?.line !== line);
+  const counts = (user: User | undefined): boolean =>
+    user !== undefined && before.has(user.name) && !usersOfFile(saved).has(user.name) && isFirst(user);
+  const partOf = (users: Users): Users => new Map([...users].filter(([name]) => counts(after.get(name))));
+  return { before: partOf(before), after: partOf(after) };
 }
 
 /**
@@ -250,25 +276,30 @@ function withOlderFiles(before: Configured, file: DeclaredUsers | undefined, isC
 
 /** Ends the rotation of each replaced password that no file has any more. A minority that is down does not count. */
 function rotated({ all, configured }: Known, { present }: Declarations, version: number): Known {
-  const { saved, machines } = configured;
-  if (saved === undefined || configured.replaced.length === 0) return { all, configured };
+  const { saved, machines, replaced } = configured;
+  if (replaced.length === 0) return { all, configured };
   const running = machines.filter(({ store }) => present.some((one) => one.store === store));
   const files = (2 * running.length > machines.length ? running : machines).map((one) =>
     loginsOf(usersOfFile(fileOf(configured, one))),
   );
+  const dropped = new Set(replaced.filter((login) => !files.some((file) => file.has(login))));
   const before = usersOfFile(saved);
-  const after = withoutPasswords(
-    before,
-    new Set(configured.replaced.filter((login) => !files.some((file) => file.has(login)))),
-  );
+  const after = withoutPasswords(before, dropped);
+  const wasSpared = new Set(configured.spared);
+  const due = new Set([...dropped].filter((login) => !wasSpared.has(login)));
+  const users = withoutPasswords(edited(all, { before, after }), due);
   const left = loginsOf(after);
-  const next = { ...configured, replaced: configured.replaced.filter((login) => left.has(login)) };
-  if (areAlike(before, after)) return { all, configured: next };
+  const valid = loginsOf(users);
+  const remaining = replaced.filter((login) => left.has(login) || (valid.has(login) && !dropped.has(login)));
+  if (due.size === 0 && remaining.length === replaced.length) return { all, configured };
+  const spared = remaining.filter((login) => dropped.has(login) || wasSpared.has(login));
+  const next = { ...configured, replaced: remaining, spared };
+  if (areAlike(before, after)) return { all: users, configured: next };
   const { since, logins } = configured.ended ?? { since: configured.savedAt ?? 0, logins: [] };
-  const ended = { since, logins: [...logins, ...configured.replaced.filter((login) => !left.has(login))] };
+  const ended = { since, logins: [...logins, ...[...dropped].filter((login) => !left.has(login))] };
   return {
-    all: edited(all, { before, after }),
-    configured: { ...withSaved(next, declaredOf(after, saved.kind === 'set'), version), ended },
+    all: users,
+    configured: { ...withSaved(next, declaredOf(after, saved?.kind === 'set'), version), ended },
   };
 }
 
@@ -334,15 +365,19 @@ function closed(state: Known): Known {
   return { all: new Map(all).set(DEFAULT_USER, userWith(DEFAULT_USER, { ...user, ...login })), configured };
 }
 
-/** Replaces the configuration, which voids the saves before `savedAt`. Notes which of its new logins each server's file lacks. */
+/** Replaces the configuration, which voids the saves before `savedAt`. */
 function withSaved(before: Configured, saved: DeclaredUsers | undefined, savedAt: number): Configured {
-  const had = loginsOf(usersOfFile(before.saved));
-  const gained = [...loginsOf(usersOfFile(saved))].filter((login) => !had.has(login));
+  const gained = gainedBy(usersOfFile(before.saved), usersOfFile(saved));
+  return { ...withLacks(before, gained), saved, savedAt, ended: undefined };
+}
+
+/** Notes which of the `gained` logins each server's file lacks. */
+function withLacks(before: Configured, gained: readonly string[]): Configured {
+  if (gained.length === 0) return before;
   const machines = before.machines.map((one) => {
-    if (gained.length === 0) return one;
     const has = loginsOf(usersOfFile(fileOf(before, one)));
     const lacks = new Set([...one.lacks, ...gained.filter((login) => !has.has(login))]);
     return { ...one, lacks: [...lacks].slice(-LACKS_MAX) };
   });
-  return { ...before, saved, savedAt, ended: undefined, machines };
+  return { ...before, machines };
 }

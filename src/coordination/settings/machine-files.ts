@@ -68,8 +68,13 @@ export interface Configured {
   readonly savedAt?: number | undefined;
   /** The users that came from `user` lines, and so are deleted when the configuration has no such lines any more. */
   readonly named: readonly string[];
-  /** The passwords in `saved` that an edit has replaced. They are valid until the last running server drops them. */
+  /** The passwords that an edit has replaced. They are valid until the last running server drops them. */
   readonly replaced: readonly string[];
+  /**
+   * The `replaced` passwords whose rotations have ended, but which `saved` keeps as their users' last. Their end has
+   * changed the users in force once, and must not undo a later command.
+   */
+  readonly spared?: readonly string[] | undefined;
   /** The passwords whose rotations have ended after the version `since`, if nothing else has changed `saved`. */
   readonly ended?: { readonly since: number; readonly logins: readonly string[] } | undefined;
   /** The known servers, the most recently heard first. */

@@ -27,6 +27,12 @@ export const loginsOf = (users: Users): ReadonlySet<string> =>
     ),
   );
 
+/** The logins that only `after` has. */
+export function gainedBy(before: Users, after: Users): readonly string[] {
+  const had = loginsOf(before);
+  return [...loginsOf(after)].filter((login) => !had.has(login));
+}
+
 /** The users whose passwords an edit replaces: they keep none, and get others. */
 export const rotatedBy = ({ before, after }: Edit): readonly string[] =>
   [...before.values()].flatMap(({ name, passwords }) => {

@@ -99,6 +99,44 @@ describe('the saved users, beside older files and saves,', () => {
   });
 });
 
+describe('an edit, while the users in force differ from the saved ones,', () => {
+  it('replaces a password that is not saved, when no running machine has it', () => {
+    const machines = three(password('>a')).setUser('default resetpass >c');
+    machines.follow(1, password('>c')).follow(2, password('>c')).setUser('default >e');
+    expect([machines.edit(1, password('>d')).logins, machines.kill(2).logins]).to.deep.equal([
+      'default:cde',
+      'default:de',
+    ]);
+  });
+
+  it('replaces the last saved password if another is in force, but undoes no later command', () => {
+    const machines = three(password('>a')).setUser('default resetpass >b').save(0, password('>b'));
+    machines.setUser('default resetpass >a').save(0, password('>a')).setUser('default >c');
+    machines.edit(1, password('>b')).edit(2, password('>b'));
+    expect([machines.logins, machines.kill(0).logins]).to.deep.equal(['default:ac', 'default:c']);
+    expect(machines.setUser('default >a').restart(1).logins).to.equal('default:ac');
+  });
+
+  describe('of a user who is not saved', () => {
+    const [old, file] = [lines(ADMIN, APP), lines(ADMIN, 'app on >d ~app:* +get +set +del')];
+    const edited = () => three(password('>a')).setUser(APP).follow(1, old).follow(2, old).edit(1, file);
+
+    it('rotates its password', () => {
+      expect([edited().logins, edited().edit(2, file).logins]).to.deep.equal([
+        'app:cd default:a',
+        'app:d default:a',
+      ]);
+    });
+
+    it('counts only once', () => {
+      const machines = edited().setUser('app resetpass >e -del').edit(2, file);
+      expect(machines.state.all.get('app')?.allowed.has('del')).to.equal(false);
+      const late = edited().setUser('app resetpass >e').join(1, password('>a')).edit(2, file);
+      expect([machines.logins, late.logins]).to.deep.equal(Array(2).fill('app:e default:a'));
+    });
+  });
+});
+
 describe('the user default, while some files name no user,', () => {
   it('saves no password of default when one file gains a user', () => {
     const machines = three(undefined).setUser('default >b').restart(2, lines(APP));

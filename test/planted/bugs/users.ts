@@ -98,7 +98,7 @@ export const users: readonly Bug[] = [
     rule: 'S4',
     leavesOut:
       'When the machine that has saved the users gets its old file back, revoked passwords work again.',
-    test: SIMULATION,
+    test: OLDER,
     edits: [{ file, find: 'if (!mayOverrule(', replace: 'if (false && !mayOverrule(' }],
   },
   {
@@ -123,10 +123,17 @@ export const users: readonly Bug[] = [
     edits: [
       {
         file,
-        find: 'configured.saved ? undefined : next',
-        replace: 'configured.saved ? undefined : undefined',
+        find: '=== configured ? undefined : next',
+        replace: '=== configured ? undefined : undefined',
       },
     ],
+  },
+  {
+    name: 'unsaved-password-outlives-its-edit',
+    rule: 'S4',
+    leavesOut: 'A password that is in force, but not saved, stays valid after edits have replaced it.',
+    test: OLDER,
+    edits: [{ file, find: 'passwordsOf(all, renewed)', replace: 'passwordsOf(all, [])' }],
   },
   {
     name: 'greeting-has-no-names',

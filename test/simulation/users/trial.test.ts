@@ -11,4 +11,9 @@ describe('passwords in a simulation of commands, rewrites, edits, late joins and
       expect(failure, failure).to.equal(undefined);
     }
   });
+
+  it('end when edits have replaced them, also if the users in force are not the saved ones', () => {
+    for (const failure of [1220, 1417, 1637, 2212, 2311].map(failureOf))
+      expect(failure, failure).to.equal(undefined);
+  });
 });
