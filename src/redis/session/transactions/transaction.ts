@@ -297,8 +297,9 @@ export class Transaction {
       // A pipelining client does not wait for this reply, so its EXEC must not run unguarded.
       this.#isWatchLost = true;
       this.#slot = slotBefore;
+      return reply(isNew);
     }
-    if (isNew !== true) return reply(isNew === false ? OK : isNew);
+    if (!isNew) return reply(OK);
     return { kind: 'watch', watch: number, slot: this.#slot, database, keys: args.slice(1) };
   }
 
