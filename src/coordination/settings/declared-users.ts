@@ -187,7 +187,7 @@ function earlierWriteOf({ all, configured }: Known, one: Declaration, version: n
 /**
  * A save that arrives after a later change of the saved users is void. If only rotations have ended since, it counts
  * without their passwords: the servers that follow a CONFIG REWRITE may end one before the save itself is heard.
- * A save that changes nothing outdates no file, and lets rotations go on.
+ * A save that changes nothing lets rotations go on.
  */
 function afterWrite({ all, configured }: Known, write: Write | undefined): Known {
   if (write?.savedAt === undefined) return { all, configured };
@@ -202,10 +202,19 @@ function afterWrite({ all, configured }: Known, write: Write | undefined): Known
   const machines = configured.machines.map((one): KnownMachine =>
     (one.fileAt ?? 0) > savedAt ? one : { ...one, predates: 'save' },
   );
-  const next = isChange ? { ...configured, machines, replaced: [] } : configured;
+  const unchanged = restsOnFewFiles(configured) ? { ...configured, machines } : configured;
+  const next = isChange ? { ...configured, machines, replaced: [] } : unchanged;
   if (!isLate) return { all, configured: withSaved(next, left, savedAt) };
   return { all, configured: { ...withSaved(next, left, changedAt), ended: { ...ended, since: savedAt } } };
 }
+
+/** Whether files would undo the saved users if they agreed: some are older than them, or let everybody in. */
+const restsOnFewFiles = (configured: Configured): boolean =>
+  configured.machines.some(
+    (one) =>
+      one.predates !== undefined ||
+      (isOpen(usersOfFile(fileOf(configured, one))) && !isOpen(usersOfFile(configured.saved))),
+  );
 
 interface FileEdit {
   readonly previous: Users;
@@ -234,10 +243,10 @@ function afterEdit(
   // A new rotation also replaces the passwords that the configuration has from other files.
   const old = passwordsOf(before, names).filter((login) => had.has(login) || (isNew && !has.has(login)));
   const left = new Map([...all].filter(([name]) => edit.after.has(name) || !previous.has(name)));
-  const unsaved = edited(left, { ...counted, ...unsavedPartOf(configured, edit) });
+  const unsaved = edited(left, { ...counted, ...unsavedPartOf({ all, configured }, edit) });
   const users = edited(unsaved, { before, after });
   // A new password also replaces those of the file that are in force, but not saved.
-  const gained = new Set(gainedBy(all, users));
+  const gained = new Set([...gainedBy(all, users), ...configured.replaced.filter(isRestored)]);
   const renewed = names.filter((name) => passwordsOf(users, [name]).some((login) => gained.has(login)));
   const ending = [...old, ...passwordsOf(all, renewed).filter((login) => had.has(login))];
   const replaced = [...new Set([...configured.replaced, ...ending])].filter((login) => !isRestored(login));
@@ -250,12 +259,18 @@ function afterEdit(
   return { all: users, configured: withSaved(next, declaredOf(after, mayBePassword), version) };
 }
 
-/** The part of an edit that changes users who are not saved, and that no other file has had before. */
-function unsavedPartOf({ saved, files }: Configured, { before, after }: Edit): Edit {
+/** The part of an edit that changes users who are not saved, if no other file has it, or this file's user is in force. */
+function unsavedPartOf({ all, configured }: Known, { before, after }: Edit): Edit {
+  const { saved, files, replaced } = configured;
+  const inForce = withoutPasswords(all, new Set(replaced));
+  const followsFile = ({ name }: User): boolean => inForce.get(name)?.line === before.get(name)?.line;
   const isFirst = ({ name, line }: User): boolean =>
     files.every(({ declared }) => usersOfFile(declared).get(name)?.line !== line);
   const counts = (user: User | undefined): boolean =>
-    user !== undefined && before.has(user.name) && !usersOfFile(saved).has(user.name) && isFirst(user);
+    user !== undefined &&
+    before.has(user.name) &&
+    !usersOfFile(saved).has(user.name) &&
+    (isFirst(user) || followsFile(user));
   const partOf = (users: Users): Users => new Map([...users].filter(([name]) => counts(after.get(name))));
   return { before: partOf(before), after: partOf(after) };
 }

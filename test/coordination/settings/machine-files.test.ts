@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { usersStatusOf } from '../../../src/coordination/settings/declared-users.ts';
 import type { Observations } from '../../../src/status/diagnosis/observations.ts';
 import { usersFindings } from '../../../src/status/diagnosis/users.ts';
-import { ADMIN, APP, lines, password, stepsOf, three } from './machines.ts';
+import { ADMIN, APP, lines, password, stepsOf, three, Machines } from './machines.ts';
 
 const admin = (passwords: string) => lines(`default on ${passwords} ~* &* +@all`);
 
@@ -38,6 +38,13 @@ describe('the saved users, beside older files and saves,', () => {
   it('are those of new machines, although a save that changes nothing comes between them', () => {
     const machines = three(admin('>a')).join(0, admin('>b')).save(2, admin('>a'));
     expect(machines.join(1, admin('>b')).join(2, admin('>b')).logins).to.equal('default:b');
+  });
+
+  it('keep a save that is repeated, or that closes open files, when its only file is replaced', () => {
+    const [a, b, open] = [password('>a'), password('>b'), password('nopass')];
+    const saved = three(a).setUser('default resetpass >b').save(0, b).join(1, a).join(2, a);
+    expect(stepsOf(saved.save(0, b).join(0, a)).at(-1)).to.equal('default:b');
+    expect(stepsOf(new Machines(a, open, open).save(0, a).join(0, open)).at(-1)).to.equal('default:a');
   });
 
   it('lose a replaced password, although a save that changes nothing has it', () => {
@@ -126,6 +133,14 @@ describe('an edit, while the users in force differ from the saved ones,', () => 
         'app:cd default:a',
         'app:d default:a',
       ]);
+    });
+
+    it('can be taken back', () => {
+      const first = lines(ADMIN, APP);
+      const machines = new Machines(lines(ADMIN), first, first).setUser(APP);
+      const { line } = machines.state.all.get('app');
+      machines.edit(1, lines(ADMIN, 'app on >d ~* +@all')).edit(1, first);
+      expect(machines.state.all.get('app').line).to.equal(line);
     });
 
     it('counts only once', () => {
