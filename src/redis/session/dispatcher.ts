@@ -42,8 +42,7 @@ import type { OtherReports } from './info/other-reports.ts';
 import { awaitsEarlierCommands } from './info/reporting-commands.ts';
 import { ScriptCalls } from './script-calls.ts';
 import { changeBehindConfig } from './config/config-command.ts';
-import { answerRewrite } from './config-rewrite.ts';
-import { passOnMaxmemoryChange } from './maxmemory-change.ts';
+import { takesSlowConfig } from './slow-config.ts';
 import { AclGuard } from './acl-guard.ts';
 import { answerAboutScript, refusalWhileBusy } from './busy-script.ts';
 import { isLibrariesChange } from './functions.ts';
@@ -459,20 +458,12 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     if (change !== undefined) return this.#answer(client, change.spec, requestOf(change.args));
     if (this.#role.onLibrariesChange !== undefined && isLibrariesChange(spec, args))
       return this.#role.onLibrariesChange(client, args);
-    if (this.#takesSlowConfig(client, { spec, args })) return;
+    if (takesSlowConfig(client.connection, { spec, args }, this.settings, this.#others)) return;
     const here = (): Reply => this.#replyTo(client, { spec, args });
     if (this.#others?.takes(client.connection, { spec, args }, here) === true) return;
     const reply = here();
     if (isShared(spec, args)) this.subscribers.confirm(client.connection);
     client.connection.reply(reply);
-  }
-
-  /** Handles a CONFIG that must wait for the leader or for a disk. Returns false for any other command. */
-  #takesSlowConfig({ connection }: C, command: Queued): boolean {
-    return (
-      passOnMaxmemoryChange(connection, command, this.settings) ||
-      answerRewrite(connection, command, this.settings.rewrites, this.#others)
-    );
   }
 
   /** The reply to a command that needs no key. */
