@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
+import { until } from '../support/processes/program.ts';
 import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
 import { FATAL_WORK_ENV } from '../support/processes/supervised.ts';
 
@@ -61,8 +62,16 @@ describe('a command that fills the heap of a slave in a ring', () => {
   it('is refused by the next owner, and by that slave when it is back', async () => {
     const send = (): Promise<string> => redis.eval('return math.cosh(1)', 1, 'k').then(String, String);
     const { owner } = await cluster.where('k');
-    expect(await send(), cluster.story).to.contain('refused for a minute');
+    // Filling the heap takes up the command's own --request-timeout, which can end before the failover does.
+    expect(await send(), cluster.story).to.match(/refused for a minute|UNCERTAIN connection-lost/);
     await cluster.slave(owner.id).ended;
+    await until('failed over', () =>
+      redis.exists('k').then(
+        () => true,
+        () => false,
+      ),
+    );
+    expect(await send(), cluster.story).to.contain('refused for a minute');
     await cluster.startAll();
     expect(cluster.slave(owner.id).tail).to.contain('has crashed while it ran a command');
     expect(await send()).to.contain('refused for a minute');
