@@ -1,5 +1,5 @@
 /** Findings about ACL users that differ between the servers' config files, or were changed at run time. */
-import { differingPhrase, OUTDATED_ADVICE, outdatedText, overriddenText } from '../text/users-text.ts';
+import { differingPhrase, outdatedText, overriddenText } from '../text/users-text.ts';
 import type { Finding } from './finding.ts';
 import type { Observations } from './observations.ts';
 import { wordingOf } from '../text/machine-words.ts';
@@ -17,7 +17,7 @@ export function usersFindings({ status }: Observations): readonly Finding[] {
     text === undefined ? [] : [{ level: 'warning', check: 'users', text: wordingOf(status)(text), advice }];
   return [
     ...warning(differingPhrase(users), ALIKE),
-    ...warning(outdatedText(users), OUTDATED_ADVICE),
+    ...warning(outdatedText(users), SAVE),
     ...warning(overriddenText(users), SAVE),
   ];
 }
