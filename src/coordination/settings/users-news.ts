@@ -1,5 +1,5 @@
 /** The log messages about user changes that come from the servers' config files. They never contain a password. */
-import { differingPhrase, OUTDATED_ADVICE, outdatedText } from '../../status/text/users-text.ts';
+import { differingPhrase, SAVE_ADVICE, outdatedText } from '../../status/text/users-text.ts';
 import { isOpen, type Users } from '../../redis/users/users.ts';
 import { type Declared, usersStatusOf } from './declared-users.ts';
 import type { Phrase } from '../../common/text/phrase.ts';
@@ -21,7 +21,7 @@ export function newsOfUsers(before: Declared, after: Declared): readonly UsersNe
   const news = [
     ['info', changesText(before.all, after.all)],
     ['warn', status && differingPhrase(status)],
-    ['warn', outdated && `${outdated}: ${OUTDATED_ADVICE}`],
+    ['warn', outdated && `${outdated}: ${SAVE_ADVICE}`],
     ['warn', leftoverText(before, after)],
   ] as const;
   return news.flatMap(([level, text]) => (text === undefined ? [] : [{ level, text }]));

@@ -1,5 +1,5 @@
 /** Findings about ACL users that differ between the servers' config files, or were changed at run time. */
-import { differingPhrase, outdatedText, overriddenText } from '../text/users-text.ts';
+import { differingPhrase, outdatedText, overriddenText, SAVE_ADVICE } from '../text/users-text.ts';
 import type { Finding } from './finding.ts';
 import type { Observations } from './observations.ts';
 import { wordingOf } from '../text/machine-words.ts';
@@ -7,8 +7,6 @@ import type { Phrase } from '../../common/text/phrase.ts';
 
 const ALIKE =
   'CONFIG REWRITE or ACL SAVE at any server keeps the users in force. To make the files alike, give every server the same requirepass, user lines or files, and restart those that you have changed';
-const SAVE =
-  'to keep the change, send CONFIG REWRITE or ACL SAVE, or make it in the configuration of every server';
 
 export function usersFindings({ status }: Observations): readonly Finding[] {
   const { users } = status;
@@ -17,7 +15,7 @@ export function usersFindings({ status }: Observations): readonly Finding[] {
     text === undefined ? [] : [{ level: 'warning', check: 'users', text: wordingOf(status)(text), advice }];
   return [
     ...warning(differingPhrase(users), ALIKE),
-    ...warning(outdatedText(users), SAVE),
-    ...warning(overriddenText(users), SAVE),
+    ...warning(outdatedText(users), SAVE_ADVICE),
+    ...warning(overriddenText(users), SAVE_ADVICE),
   ];
 }

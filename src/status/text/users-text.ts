@@ -24,5 +24,5 @@ export const outdatedText = ({ areFilesOutdated }: UsersStatus): string | undefi
     ? "the servers' configurations agree, but differ from the saved users, which come from a later save or edit"
     : undefined;
 
-export const OUTDATED_ADVICE =
-  'send CONFIG REWRITE or ACL SAVE again, or put the saved users into the configuration of every server';
+export const SAVE_ADVICE =
+  'to keep the change, send CONFIG REWRITE or ACL SAVE, or make it in the configuration of every server';

@@ -78,7 +78,7 @@ describe('the saved users, beside older files and saves,', () => {
       isOverridden: false,
       areFilesOutdated: true,
     });
-    expect(machines.log.at(-1)).to.match(/differ from the saved users.*ACL SAVE again/);
+    expect(machines.log.at(-1)).to.match(/differ from the saved users.*send CONFIG REWRITE or ACL SAVE/);
     const findings = usersFindings({ status: { users, slaves: [] } } as unknown as Observations);
     expect(findings.map(({ text, advice }) => `${text}: ${advice}`)).to.deep.equal([machines.log.at(-1)]);
     machines.save(0, password('>b')).follow(1, password('>b')).follow(2, password('>b'));
