@@ -39,7 +39,7 @@ export function drawOn(newRoot: MemoryRoot | undefined): void {
   root = newRoot;
 }
 
-/** Whether so much more fits. Every refusal for lack of memory is decided here. */
+/** Whether `bytes` of buffers and `heapBytes` of objects fit beside what is in use. */
 export function hasRoom(bytes: number, heapBytes = 0): boolean {
   return root?.fits({ bytes: bytes + heapBytes, heapBytes }) ?? true;
 }

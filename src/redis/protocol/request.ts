@@ -104,7 +104,7 @@ const MALFORMED = -3;
 /** If a command had more arguments than this, the list of their positions is not kept for the next one. */
 const NOTES_KEPT_MAX = 1_024;
 
-/** So many arguments of a command count as free, which is more than most commands have. */
+/** The number of arguments that add nothing to the weight of a command. Most commands have fewer. */
 const FREE_ARGUMENTS = 16;
 
 /** The heap that the arguments of a command take once it is parsed. */

@@ -44,7 +44,7 @@ interface Growth {
 const NO_GROWTH: Growth = { work: NO_WORK, bytes: 0 };
 
 export class MemoryWatch {
-  /** It stays until the main loop turns, since the work's reply and log entry need memory, too. */
+  /** The work to blame. The blame stays until the main loop turns, since a reply and a log entry need memory, too. */
   culprit: Work = NO_WORK;
   readonly #limits: MemoryFigures;
   #number: number | undefined;
