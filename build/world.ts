@@ -14,6 +14,7 @@ const standIns: Plugin = {
   setup(build) {
     build.onResolve({ filter: /^node:zlib$/ }, () => ({ path: here('crc32.ts') }));
     build.onResolve({ filter: /\/sha1\.ts$/ }, () => ({ path: here('sha1.ts') }));
+    build.onResolve({ filter: /\/sha256\.ts$/ }, () => ({ path: here('sha256.ts') }));
     build.onResolve({ filter: /\/xxh3\.ts$/ }, () => ({ path: here('xxh3.ts') }));
     build.onResolve({ filter: /\/re2\.ts$/ }, () => ({ path: here('re2.ts') }));
     build.onResolve({ filter: /\/snowball\.ts$/ }, () => ({ path: here('snowball.ts') }));
