@@ -46,7 +46,7 @@ export class OpenReads {
   readonly #shortAnswersDue = new Map<CommandSpec, number>();
   #reads = 0;
   #writes = 0;
-  #isHeldBack = false;
+  #isSuspended = false;
   /**
    * Set if the client's last write got NOREPLICAS. A read that is wrapped in a transaction would get that error too.
    */
@@ -63,9 +63,9 @@ export class OpenReads {
 
   /** Holds the client back, and returns true, if its next write must wait. */
   holdsWrite(): boolean {
-    this.#isHeldBack = !this.mayWrite;
-    if (this.#isHeldBack) this.#client.holdBack();
-    return this.#isHeldBack;
+    this.#isSuspended = !this.mayWrite;
+    if (this.#isSuspended) this.#client.suspend();
+    return this.#isSuspended;
   }
 
   /**
@@ -114,7 +114,7 @@ export class OpenReads {
 
   readonly #onRead = (): void => {
     this.#reads -= 1;
-    this.#letGo();
+    this.#resume();
   };
 
   readonly #onKept = (reply?: Reply, raw?: Buffer): void => {
@@ -125,13 +125,13 @@ export class OpenReads {
   readonly #onWritten = (_?: Reply, raw?: Buffer): void => {
     this.#lacksReplicas = raw !== undefined && refusalOf(raw, true) === 'NOREPLICAS';
     this.#writes -= 1;
-    this.#letGo();
+    this.#resume();
   };
 
-  #letGo(): void {
-    if (!this.#isHeldBack || !this.mayWrite) return;
-    this.#isHeldBack = false;
-    this.#client.letGo();
+  #resume(): void {
+    if (!this.#isSuspended || !this.mayWrite) return;
+    this.#isSuspended = false;
+    this.#client.resume();
   }
 }
 

@@ -18,14 +18,14 @@ export function onConfiguration(state: State, index: Partition, configuration: C
   const replica = isMine ? replicaAt(state, index) : state.replicas[index];
   if (replica === undefined) return;
   if (isMine) takeUp(replica, configuration, state);
-  else letGo(replica, configuration, state);
+  else leave(replica, configuration, state);
 }
 
 /**
  * Handles a configuration without this slave. Its replica is released as outdated, unless the replica is being synced
  * to join the partition in a later epoch.
  */
-function letGo(replica: Replica, configuration: Configuration, { host }: State): void {
+function leave(replica: Replica, configuration: Configuration, { host }: State): void {
   const { role } = replica;
   const isLearning = role.kind === 'learner' && role.learns > configuration.epoch;
   const isOlder = configuration.epoch > replica.configuration.epoch;

@@ -268,13 +268,13 @@ class Search {
     ) {
       firstEnd = Math.min(firstEnd, this.#endedAt(index));
       const act = this.#known[index];
-      if (act !== undefined && !this.#isHeldBack(index)) visit(act, index);
+      if (act !== undefined && !this.#isSuspended(index)) visit(act, index);
     }
     return firstEnd;
   }
 
   /** What its own client sent before it has not taken effect yet. */
-  #isHeldBack(index: number): boolean {
+  #isSuspended(index: number): boolean {
     const behind = this.#behind[index];
     return behind !== undefined && behind.length > 0 && behind.some((before) => this.#isGone[before] === 0);
   }

@@ -152,7 +152,7 @@ export function watch(cluster: Cluster, { server, connection, first, giveUp }: W
     if (sent === undefined) return;
     const isBroken = !connection.isOpen || process.life !== life;
     // No request times out while a slave is busy (B2), or while it is held back behind earlier ones (E12).
-    const takenAt = isStandalone(server) ? Math.max(sent.at, connection.letGoAt) : sent.at;
+    const takenAt = isStandalone(server) ? Math.max(sent.at, connection.resumedAt) : sent.at;
     const since = Math.max(takenAt, ...Array.from(cluster.slaves.values(), ({ saidBusyAt }) => saidBusyAt));
     const waitedMs = Math.min(world.now - since, isSlave(server) ? Infinity : server.sinceLeaderChangeMs);
     if (!isBroken && waitedMs < CLIENT_TIMEOUT_MS) return world.in(LOOK_MS, look);

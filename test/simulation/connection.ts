@@ -64,9 +64,9 @@ export class Connection implements DispatcherConnection {
   readonly closeAfterThis = nothing;
   /** What was taken out of the bytes is in hand already. */
   readonly accept = nothing;
-  isHeldBack = false;
+  isSuspended = false;
   /** When it was last let go, by the world's clock. */
-  letGoAt = 0;
+  resumedAt = 0;
   /** The command that its server has in hand, and who is shown the answer to it. */
   inHand: readonly Buffer[] = [];
   answered: (args: readonly Buffer[], reply: Reply, cameAt: number, isRaw?: boolean) => void = () =>
@@ -118,22 +118,22 @@ export class Connection implements DispatcherConnection {
 
   #takeWaiting(): void {
     const { process, handle } = this.#server;
-    while (this.#waiting.length > 0 && this.isOpen && !this.isHeldBack) {
+    while (this.#waiting.length > 0 && this.isOpen && !this.isSuspended) {
       if (process.isPaused) return process.to(() => this.#takeWaiting());
       const { nextAnswer } = this;
       handle(this.#waiting[0]);
-      if (this.nextAnswer > nextAnswer || !this.isHeldBack) this.#waiting.shift();
+      if (this.nextAnswer > nextAnswer || !this.isSuspended) this.#waiting.shift();
     }
   }
 
-  holdBack(): void {
-    this.isHeldBack = true;
+  suspend(): void {
+    this.isSuspended = true;
   }
 
-  letGo(): void {
-    if (!this.isHeldBack) return;
-    this.isHeldBack = false;
-    this.letGoAt = this.#world.now;
+  resume(): void {
+    if (!this.isSuspended) return;
+    this.isSuspended = false;
+    this.resumedAt = this.#world.now;
     this.#server?.process.in(0, () => this.#takeWaiting());
   }
 

@@ -46,10 +46,10 @@ export class Hearing {
     if (this.#caughtUp.has(connection)) return false;
     const goOn = (): void => {
       this.#caughtUp.add(connection);
-      connection.letGo();
+      connection.resume();
     };
     const isReady = isAsking && !this.#relay.isListening ? this.#relay.listen(goOn) : this.#catchUp(goOn);
-    if (!isReady) connection.holdBack();
+    if (!isReady) connection.suspend();
     return !isReady;
   }
 

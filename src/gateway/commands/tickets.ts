@@ -25,8 +25,8 @@ export const after = (first: (reply?: Reply, raw?: Buffer) => void, ticket: Tick
 
 /** Pauses the client's later commands until the ticket is answered. */
 export function holding(client: Pausable, ticket: Ticket): Ticket {
-  client.holdBack();
-  return after(() => client.letGo(), ticket);
+  client.suspend();
+  return after(() => client.resume(), ticket);
 }
 
 /** Passes the owner's reply through `finish`, for example if the owner runs only part of a transaction. */

@@ -62,7 +62,7 @@ export class RdbTransfers {
     const mark = randomBytes(20).toString('hex');
     let hasBegun = false;
     try {
-      connection.holdBack(() => connection.closeAfterReplies());
+      connection.suspend(() => connection.closeAfterReplies());
       for await (const chunk of dumpOf({ address: address(), login: ownLoginAt(accounts), secretFile })) {
         if (!hasBegun) connection.push(Buffer.from(`$EOF:${mark}\r\n`));
         hasBegun = true;

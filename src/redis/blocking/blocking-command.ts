@@ -90,7 +90,7 @@ export function block<C extends { readonly connection: BlockingClient }>(
   else blocked.begin(request);
   if (!blocked.isWaiting(connection)) return true;
   // Registered only after the wait has begun, because a connection that is already closing calls back at once.
-  connection.holdBack((hasHungUp) => {
+  connection.suspend((hasHungUp) => {
     blocked.dismiss(connection);
     // An attempt is in flight. If it popped an element much later, the client might be gone and the element lost.
     if (hasHungUp && blocked.isWaiting(connection)) router.withdraw?.(client);
@@ -252,7 +252,7 @@ class BlockingCommand implements WaitingRequest {
     if (ending === 'answered') this.#tell();
     else if (ending === 'dismissed') this.#ticket.answerRaw(EMPTY);
     else this.#ticket.answer(ending === 'timeout' ? NO_LIST : unblocked);
-    this.client.letGo();
+    this.client.resume();
     if (ending === 'dismissed') this.client.closeAfterReplies();
   }
 

@@ -97,7 +97,7 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
     this.#links.get(connection)?.cancelClosing?.();
     this.#running.add(connection);
     go({ replies: [] });
-    if (this.#running.has(connection)) connection.holdBack();
+    if (this.#running.has(connection)) connection.suspend();
   }
 
   /** Abandons the migration of a client that has disconnected. */
@@ -136,7 +136,7 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
     const link = this.#links.get(connection);
     if (link !== undefined)
       link.cancelClosing = this.#deps.clock.after(KEPT_MS, () => this.#close(connection));
-    connection.letGo();
+    connection.resume();
   }
 
   #close(connection: BlockingClient): void {

@@ -3,7 +3,7 @@
  * replies and flow control calls go to the diversion instead. Push messages still go to the connection.
  *
  * A command may defer its reply (with a ticket), delay the sending of replies (`withhold`), or pause its client
- * (`holdBack`). The next command runs only when none of these is outstanding.
+ * (`suspend`). The next command runs only when none of these is outstanding.
  *
  *     run ─► the command ─┬─ answers, now or with a ticket ─► done once reply and client are both released
  *                         └─ holds its client back without an answer ─► runs again once released
@@ -29,7 +29,7 @@ export class Diversion {
   isLast = false;
   #running: Running | undefined;
   #isInCall = false;
-  #isHeldBack = false;
+  #isSuspended = false;
   #withheld = 0;
 
   /** Runs the commands in order, and calls `then` with the result, possibly synchronously. */
@@ -79,17 +79,17 @@ export class Diversion {
     };
   }
 
-  holdBack(): void {
-    this.#isHeldBack = true;
+  suspend(): void {
+    this.#isSuspended = true;
   }
 
-  letGo(): void {
-    this.#isHeldBack = false;
+  resume(): void {
+    this.#isSuspended = false;
     this.#goOn();
   }
 
   get #isWaiting(): boolean {
-    return this.#isInCall || this.#isHeldBack || this.#withheld > 0;
+    return this.#isInCall || this.#isSuspended || this.#withheld > 0;
   }
 
   #call(running: Running): Answer | undefined {

@@ -13,7 +13,7 @@ export interface Observed {
   readonly lastCommand: string;
   /** Commands without an answer yet, blocking ones among them. */
   readonly pending: number;
-  readonly isHeldBack: boolean;
+  readonly isSuspended: boolean;
   readonly commandCount: number;
   readonly inputBytes: number;
   readonly outputBytes: number;
@@ -36,5 +36,5 @@ export class IdleClients<Client extends Observed> {
   }
 }
 
-const isWaiting = ({ user, subscriptions, lastCommand, pending, isHeldBack }: Observed): boolean =>
-  user === SERVER || subscriptions > 0 || lastCommand === 'monitor' || pending > 0 || isHeldBack;
+const isWaiting = ({ user, subscriptions, lastCommand, pending, isSuspended }: Observed): boolean =>
+  user === SERVER || subscriptions > 0 || lastCommand === 'monitor' || pending > 0 || isSuspended;

@@ -78,7 +78,7 @@ export class Inbox {
   }
 
   /** Puts commands back, so that `take` returns them next. */
-  holdBack(commands: readonly WireRequest[]): void {
+  putBack(commands: readonly WireRequest[]): void {
     this.#heldBack = commands;
     this.#heldBackBytes = commands.reduce((sum, { size }) => sum + size, 0);
   }
@@ -87,7 +87,7 @@ export class Inbox {
   take(most: Helping, isStranger: boolean): readonly WireRequest[] | Offence {
     const heldBack = this.#heldBack;
     if (heldBack.length > 0) {
-      this.holdBack(NO_COMMANDS);
+      this.putBack(NO_COMMANDS);
       return heldBack;
     }
     const offence = this.#offence;

@@ -44,7 +44,7 @@ interface Line {
   readonly waiting: Deque<Publication>;
   /** The number of publications that are waiting or in flight. */
   open: number;
-  isHeldBack: boolean;
+  isSuspended: boolean;
   isClosed: boolean;
 }
 
@@ -68,9 +68,9 @@ export class Publishers {
   holds(client: Publisher, isBehind: boolean): boolean {
     const line = isBehind ? this.#lines.get(client) : undefined;
     if (line === undefined && !this.#pubsub.isStarting) return false;
-    client.holdBack();
-    if (line === undefined) this.#pubsub.whenStarted(() => client.letGo());
-    else line.isHeldBack = true;
+    client.suspend();
+    if (line === undefined) this.#pubsub.whenStarted(() => client.resume());
+    else line.isSuspended = true;
     return true;
   }
 
@@ -144,7 +144,7 @@ export class Publishers {
   }
 
   #begin(client: Publisher): Line {
-    const line: Line = { waiting: new Deque(), open: 0, isHeldBack: false, isClosed: false };
+    const line: Line = { waiting: new Deque(), open: 0, isSuspended: false, isClosed: false };
     this.#lines.set(client, line);
     client.onAnswered = () => this.#send(client, line);
     return line;
@@ -169,6 +169,6 @@ export class Publishers {
     if (line.open > 0) return;
     this.#lines.delete(client);
     client.onAnswered = undefined;
-    if (line.isHeldBack) client.letGo();
+    if (line.isSuspended) client.resume();
   }
 }

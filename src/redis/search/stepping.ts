@@ -68,7 +68,7 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
       { client, spec, args: keptWords(words), token, ticket: connection.defer(), workedAt: clock.now() },
       '',
     );
-    if (this.#clients.has(connection)) connection.holdBack();
+    if (this.#clients.has(connection)) connection.suspend();
     return true;
   }
 
@@ -111,6 +111,6 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
 
   #end({ client: { connection } }: Running<C>, answer: () => void): void {
     answer();
-    if (this.#clients.delete(connection)) connection.letGo();
+    if (this.#clients.delete(connection)) connection.resume();
   }
 }

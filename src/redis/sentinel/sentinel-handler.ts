@@ -144,7 +144,7 @@ export class SentinelHandler {
     const before = this.#verdict;
     this.#verdict = this.#verdictOn(this.#sentinel.refresh());
     if (this.#verdict === before) return;
-    for (const connection of this.#waiting) connection.letGo();
+    for (const connection of this.#waiting) connection.resume();
     this.#waiting.clear();
     if (this.#verdict !== 'hang-up') return;
     for (const connection of this.#connections) if (connection.subscriptions > 0) this.#hangUp(connection);
@@ -218,7 +218,7 @@ export class SentinelHandler {
     this.refresh();
     const verdict = this.#verdict;
     if (verdict === 'answer' || (verdict === 'wait' && !isQuestion)) return false;
-    connection.holdBack();
+    connection.suspend();
     if (verdict === 'wait') this.#waiting.add(connection);
     else this.#hangUp(connection);
     return true;
@@ -234,10 +234,10 @@ export class SentinelHandler {
       return true;
     }
     const ticket = connection.defer();
-    connection.holdBack();
+    connection.suspend();
     failover(clientNameOf(connection), (reply) => {
       ticket.answer(reply);
-      connection.letGo();
+      connection.resume();
     });
     return true;
   }

@@ -88,8 +88,8 @@ export class AclGuard {
     const waitMs = this.#accounts.brake.waitMsOf(hostIn(connection.remoteAddress), this.#clock.wall());
     if (waitMs === 0) return false;
     this.#braked.add(connection);
-    connection.holdBack();
-    this.#clock.after(waitMs, () => connection.letGo());
+    connection.suspend();
+    this.#clock.after(waitMs, () => connection.resume());
     return true;
   }
 

@@ -45,8 +45,8 @@ export interface ColdClient {
   readonly isForReads?: boolean;
   readonly isFromServer?: boolean;
   readonly isClosing?: boolean;
-  holdBack(): void;
-  letGo(): void;
+  suspend(): void;
+  resume(): void;
 }
 
 /** One client at the slave. Each command is answered or deferred during the call. */

@@ -26,11 +26,11 @@ export function passOnMaxmemoryChange(
     return true;
   }
   const ticket = connection.defer();
-  connection.holdBack();
+  connection.suspend();
   changeMaxmemory(wanted.change, clientNameOf(connection), (refusal) => {
     if (refusal === undefined) wanted.setOthers();
     ticket.answer(refusal === undefined ? OK : orderErrorOf(refusal));
-    connection.letGo();
+    connection.resume();
   });
   return true;
 }

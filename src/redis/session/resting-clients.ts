@@ -44,8 +44,8 @@ export class RestingClients {
     if (isCrowded && !this.#due.has(client) && callsScript(request)) this.#backlog.add(client);
     else if (isResting) this.#waiting.add(client);
     else return false;
-    client.holdBack();
-    this.#letGoLater();
+    client.suspend();
+    this.#resumeLater();
     return true;
   }
 
@@ -56,16 +56,16 @@ export class RestingClients {
     this.#due.delete(client);
   }
 
-  #letGoLater(): void {
+  #resumeLater(): void {
     if (this.#isTimerSet) return;
     this.#isTimerSet = true;
     this.#clock.after(Math.ceil(this.#rest.leftMs), () => {
       this.#isTimerSet = false;
-      this.#letGo();
+      this.#resume();
     });
   }
 
-  #letGo(): void {
+  #resume(): void {
     const hasRested = this.#waiting.size > 0 || this.#rest.leftMs > 0;
     this.#portion = hasRested ? PORTION : Math.min(2 * this.#portion, this.#backlog.size);
     this.#due = new Set(takeInTurn(this.#waiting));
@@ -77,8 +77,8 @@ export class RestingClients {
       this.#backlog.delete(client);
       this.#due.add(client);
     }
-    for (const client of this.#due) client.letGo();
-    if (this.#backlog.size > 0) this.#letGoLater();
+    for (const client of this.#due) client.resume();
+    if (this.#backlog.size > 0) this.#resumeLater();
     else this.#portion = PORTION;
   }
 }

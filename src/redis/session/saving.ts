@@ -64,8 +64,8 @@ export const asQueued = (name: string, reply: Reply): Reply =>
 /** Holds the client back and returns true if it has commands without an answer. */
 export function awaitsAnswers(client: Asker, clock: Clock): boolean {
   if (client.pending === 0) return false;
-  client.holdBack();
-  clock.after(LOOK_MS, () => client.letGo());
+  client.suspend();
+  clock.after(LOOK_MS, () => client.resume());
   return true;
 }
 
@@ -76,9 +76,9 @@ export function save(
 ): void {
   if (saving === undefined) return client.reply(notHere('save'));
   const ticket = client.defer();
-  client.holdBack();
+  client.suspend();
   saving.save((reply) => {
-    client.letGo();
+    client.resume();
     ticket.answer(reply);
   });
 }

@@ -47,12 +47,12 @@ export function shutdown(
   const refusal = refusalOf(words) ?? (failed.delete(client) ? unsaved : undefined);
   if (refusal !== undefined) return client.reply(refusal);
   if (awaitsAnswers(client, clock)) return;
-  client.holdBack();
+  client.suspend();
   const stop = (isSaved: boolean): void => {
     if (isSaved || words.has('force'))
       return shutDown(`SHUTDOWN by ${client.user?.name ?? 'nobody'} at ${client.remoteAddress}`);
     failed.add(client);
-    client.letGo();
+    client.resume();
   };
   if (saving === undefined) stop(true);
   else

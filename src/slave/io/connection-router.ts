@@ -45,12 +45,12 @@ export class ConnectionRouter implements RespHandler {
   }
 
   /** Holds back clients' commands until `admit` is called. */
-  holdBack(): void {
+  suspend(): void {
     this.#early = new Set();
   }
 
   admit(): void {
-    for (const connection of this.#early ?? []) connection.letGo();
+    for (const connection of this.#early ?? []) connection.resume();
     this.#early = undefined;
   }
 
@@ -88,7 +88,7 @@ export class ConnectionRouter implements RespHandler {
     client.isNew = false;
     if (this.#early !== undefined && !client.isServer) {
       this.#early.add(connection);
-      return connection.holdBack();
+      return connection.suspend();
     }
     if (!client.isServer || client.dispatcher === this.#slave)
       return client.dispatcher.commands(connection, requests);

@@ -30,8 +30,8 @@ class Scene {
       database: 0,
       reply,
       defer: () => ({ answer: reply, answerRaw: reply }),
-      holdBack: () => {},
-      letGo: () => {},
+      suspend: () => {},
+      resume: () => {},
     } as unknown as BlockingClient;
     return block({ connection }, { spec: blocks ? { ...spec, blocks } : spec, args }, this.blocked, {
       keepsWaiters: () => false,

@@ -58,8 +58,8 @@ function scene(answers: (line: string) => boolean) {
   const connection = {
     database: 0,
     defer: () => ticket,
-    holdBack: Boolean,
-    letGo: Boolean,
+    suspend: Boolean,
+    resume: Boolean,
   } as unknown as BlockingClient;
   const migrate = (words: string): string => {
     const args = argsOf(`MIGRATE host 1 ${words}`).map((word) => (`${word}` === '-' ? Buffer.of() : word));

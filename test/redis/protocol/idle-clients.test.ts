@@ -8,7 +8,7 @@ const clientWith = (traits: Partial<Observed> = {}) => ({
   subscriptions: 0,
   lastCommand: 'get',
   pending: 0,
-  isHeldBack: false,
+  isSuspended: false,
   commandCount: 1,
   inputBytes: 0,
   outputBytes: 0,
@@ -44,7 +44,7 @@ describe('idle clients', () => {
       { subscriptions: 1 },
       { lastCommand: 'monitor' },
       { pending: 1 },
-      { isHeldBack: true },
+      { isSuspended: true },
     ];
     for (const traits of waiting)
       expect(idleAt(clientWith(traits), [0], [9_000])).to.deep.equal([false, false]);

@@ -40,7 +40,7 @@ describe('inbox', () => {
     const inbox = inboxOf('a', 'b', 'much too large', 'c');
     const first = inbox.take(ALL, false);
     if ('kind' in first) expect.fail('these are commands');
-    inbox.holdBack(first.slice(1));
+    inbox.putBack(first.slice(1));
     expect([inbox.isRead, inbox.isEmpty]).to.deep.equal([false, false]);
     expect([next(inbox), next(inbox), next(inbox)]).to.deep.equal(['b', 'oversized', 'c']);
   });

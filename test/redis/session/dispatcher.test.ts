@@ -47,7 +47,7 @@ class FakeRole implements RoleCommands<Client> {
 
   mustWait: NonNullable<RoleCommands<Client>['mustWait']> = ({ connection }, { name }) => {
     if (!this.waiting.has(name)) return false;
-    connection.holdBack();
+    connection.suspend();
     return true;
   };
 
@@ -118,10 +118,10 @@ describe('the dispatcher', () => {
     scripts.rest.end(-200);
     for (const one of clients) {
       expect(one.say('PING')).to.deep.equal([]);
-      const letGo = one.connection.letGo.bind(one.connection);
-      one.connection.letGo = () => {
+      const resume = one.connection.resume.bind(one.connection);
+      one.connection.resume = () => {
         order.push(one.connection.id);
-        letGo();
+        resume();
       };
     }
     clock.ring();
@@ -270,7 +270,7 @@ describe('the dispatcher', () => {
     expect([monitor.heard(), client.connection.lastCommand]).to.deep.equal([[], '']);
     role.waiting.clear();
     role.refused.add('set');
-    client.connection.letGo();
+    client.connection.resume();
     expect(client.heard()).to.deep.equal(['-MOVED 1 elsewhere', '+PONG']);
     expect(monitor.heard().map((line) => line.split('] ')[1])).to.deep.equal(['"SET" "a" "1"', '"PING"']);
   });

@@ -17,7 +17,7 @@ describe('thousands of clients with scripts', () => {
 
   /** A client with one command, which takes so long. */
   function send(line: string, ms: number): void {
-    const client = { holdBack: () => undefined, letGo: () => void turn.push(attempt) };
+    const client = { suspend: () => undefined, resume: () => void turn.push(attempt) };
     function attempt(): void {
       // Looking at a command takes time too, so a rest can end before the sockets are read again.
       clock.time = after(clock.time, 0.05);

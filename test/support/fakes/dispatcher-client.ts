@@ -2,7 +2,7 @@
  * A client at a dispatcher, without a socket.
  *
  * As in `redis/protocol/io/connection.ts` each command is claimed by one answer, in order, and a command that is held back comes
- * again after `letGo`, with all behind it.
+ * again after `resume`, with all behind it.
  */
 import { invariant } from '../../../src/common/invariant.ts';
 import type { Reply } from '../../../src/common/reply.ts';
@@ -47,7 +47,7 @@ export class DispatcherClient {
   #nextAnswer = 0;
   /** Commands that the dispatcher has taken itself and not answered yet. */
   #accepted = 0;
-  #isHeldBack = false;
+  #isSuspended = false;
   #isLast = false;
 
   constructor(
@@ -56,7 +56,7 @@ export class DispatcherClient {
   ) {
     const push = (bytes: Buffer): void => void this.#answers.push({ text: shown(bytes) });
     const nextAnswer = (): number => this.#nextAnswer;
-    const isOpen = (): boolean => !this.#isHeldBack && !(this.#isLast && this.#claimed > 0);
+    const isOpen = (): boolean => !this.#isSuspended && !(this.#isLast && this.#claimed > 0);
     const answers = this.#answers;
     this.#dispatcher = dispatcher;
     this.connection = {
@@ -88,8 +88,8 @@ export class DispatcherClient {
       defer: () => this.#claim(),
       accept: () => void (this.#accepted += 1),
       keptBytes: 0,
-      holdBack: () => void (this.#isHeldBack = true),
-      letGo: () => void (this.#isHeldBack = false),
+      suspend: () => void (this.#isSuspended = true),
+      resume: () => void (this.#isSuspended = false),
       closeAfterThis: () => void (this.#isLast = true),
     };
     divertible(this.connection);
@@ -111,7 +111,7 @@ export class DispatcherClient {
   /** What it has heard since the last time. What was held back, and may go on, is handed over first. */
   heard(): readonly string[] {
     this.connection.onAnswered?.();
-    if (!this.#isHeldBack && this.#batch.length > 0) this.#give();
+    if (!this.#isSuspended && this.#batch.length > 0) this.#give();
     const isOwed = ({ text }: { text: string | undefined }): boolean => text === undefined;
     const first = this.#answers.findIndex(isOwed);
     const known = this.#answers.splice(0, first === -1 ? this.#answers.length : first);
@@ -127,7 +127,7 @@ export class DispatcherClient {
     this.#dispatcher.commands(this.connection, this.#batch);
     this.#batch = this.#isLast ? [] : this.#batch.slice(this.#claimed);
     invariant(
-      this.#batch.length === 0 || this.#isHeldBack,
+      this.#batch.length === 0 || this.#isSuspended,
       'each command is answered, deferred or held back',
     );
   }

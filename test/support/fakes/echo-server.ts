@@ -107,7 +107,7 @@ export class Echo implements RespHandler {
   commands(connection: RespConnection, commands: readonly Request[]): void {
     this.batches.push(commands.length);
     for (const { args } of commands) {
-      if (this.isHolding && args[0]?.toString() === 'WAIT') return connection.holdBack();
+      if (this.isHolding && args[0]?.toString() === 'WAIT') return connection.suspend();
       this.#answer(connection, args);
       if (!connection.isOpen) return;
     }

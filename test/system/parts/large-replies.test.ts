@@ -11,14 +11,14 @@ const BYTES = 2 ** 40;
 class Client {
   unreadBytes = 0;
   isClosing = false;
-  isHeldBack = false;
+  isSuspended = false;
 
-  holdBack(): void {
-    this.isHeldBack = true;
+  suspend(): void {
+    this.isSuspended = true;
   }
 
-  letGo(): void {
-    this.isHeldBack = false;
+  resume(): void {
+    this.isSuspended = false;
   }
 }
 
@@ -28,9 +28,9 @@ describe('a large reply', () => {
     const clients = [new Client(), new Client(), new Client(), new Client()] as const;
     const [reading, leaving, , last] = clients;
     expect(clients.map((client) => replies.holds(client, BYTES))).to.deep.equal([false, true, true, true]);
-    expect([reading.isHeldBack, last.isHeldBack]).to.deep.equal([false, true]);
+    expect([reading.isSuspended, last.isSuspended]).to.deep.equal([false, true]);
     leaving.isClosing = true;
-    await until('the last one is called', () => Promise.resolve(!last.isHeldBack));
+    await until('the last one is called', () => Promise.resolve(!last.isSuspended));
     expect(replies.holds(last, BYTES)).to.equal(false);
   });
 });

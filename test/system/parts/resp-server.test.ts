@@ -41,7 +41,7 @@ for (const kind of SOCKETS)
         const client = await join();
         client.send(['ECHO', 'a'], ['WAIT', 'b'], ['ECHO', 'c']);
         expect(await client.hear(7)).to.equal('$1\r\na\r\n');
-        scene.echo.connections[0]?.letGo();
+        scene.echo.connections[0]?.resume();
         await settled();
         expect(scene.echo.batches, 'it is held back again').to.deep.equal([3, 2]);
         client.send(['ECHO', 'd']);
@@ -49,7 +49,7 @@ for (const kind of SOCKETS)
         expect(scene.echo.batches, 'nothing more is taken').to.have.length(2);
 
         scene.echo.isHolding = false;
-        scene.echo.connections[0]?.letGo();
+        scene.echo.connections[0]?.resume();
         expect(await client.hear(28)).to.equal('$1\r\na\r\n$1\r\nb\r\n$1\r\nc\r\n$1\r\nd\r\n');
         expect(scene.echo.connections[0]?.commandCount, 'each is counted once').to.equal(4);
       });

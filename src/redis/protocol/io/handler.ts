@@ -6,7 +6,7 @@ export interface Handler<Connection> {
   opened(connection: Connection): void;
   /**
    * All commands of one read of the socket, in order. The handler must call reply(), replyRaw() or defer() once for
-   * each, in order and during this call, or holdBack() to stop there.
+   * each, in order and during this call, or suspend() to stop there.
    */
   commands(connection: Connection, commands: readonly Request[]): void;
   /**

@@ -11,8 +11,8 @@ const LOOK_MS = 20;
 export interface Reader {
   readonly unreadBytes: number;
   readonly isClosing: boolean;
-  holdBack(): void;
-  letGo(): void;
+  suspend(): void;
+  resume(): void;
 }
 
 interface Claim {
@@ -39,7 +39,7 @@ export class LargeReplies {
   holds(reader: Reader, bytes: number): boolean {
     const claim = this.#claims.get(reader) ?? this.#claim(reader, bytes);
     if (claim.stage === 'called') claim.stage = 'reading';
-    if (claim.stage === 'waiting') reader.holdBack();
+    if (claim.stage === 'waiting') reader.suspend();
     this.#look ??= setInterval(() => this.#onLook(), LOOK_MS).unref();
     return claim.stage === 'waiting';
   }
@@ -47,7 +47,7 @@ export class LargeReplies {
   #claim(reader: Reader, bytes: number): Claim {
     const applicant = (): void => {
       claim.stage = 'called';
-      reader.letGo();
+      reader.resume();
     };
     const isAdmitted = this.#admission.ask(applicant, bytes, performance.now());
     const claim: Claim = { applicant, stage: isAdmitted ? 'reading' : 'waiting', looksLeft: 2 };

@@ -18,11 +18,11 @@ import { isScript } from '../../scripting/script-words.ts';
 /** A connection that can be held back. */
 export interface Pausable {
   /**
-   * Holds back the current command and all later ones until `letGo`. A blocking command passes `dismiss`, which is
+   * Holds back the current command and all later ones until `resume`. A blocking command passes `dismiss`, which is
    * called if the client hangs up or is closed meanwhile.
    */
-  holdBack(dismiss?: (hasHungUp: boolean) => void): void;
-  letGo(): void;
+  suspend(dismiss?: (hasHungUp: boolean) => void): void;
+  resume(): void;
 }
 
 interface ClientPauseDeps {
@@ -83,7 +83,7 @@ export class ClientPause {
     const commands = spec.name === 'exec' ? queued : [{ spec, args }];
     const mustWait = this.#isForAll ? !leadsToUnpause(spec, args) : this.concerns(commands);
     if (!mustWait) return false;
-    client.holdBack();
+    client.suspend();
     this.#waiting.add(client);
     return true;
   }
@@ -142,7 +142,7 @@ export class ClientPause {
     this.onChange(false);
     const waiting = [...this.#waiting];
     this.#waiting.clear();
-    for (const client of waiting) client.letGo();
+    for (const client of waiting) client.resume();
     return OK;
   }
 

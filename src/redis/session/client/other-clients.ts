@@ -167,8 +167,8 @@ export class OtherClients {
     if (hasInfo) receipt.expect();
     if (hasInfo) this.own.reports.refresh(needed.includes('details'), settle);
     if (receipt.isDone) return false;
-    connection.holdBack();
-    receipt.whenDone(() => this.#letGo(connection, undefined));
+    connection.suspend();
+    receipt.whenDone(() => this.#resume(connection, undefined));
     return true;
   }
 
@@ -192,8 +192,8 @@ export class OtherClients {
       receipt.settle(0);
     });
     if (receipt.isDone) return false;
-    connection.holdBack();
-    receipt.whenDone(() => this.#letGo(connection, refusal));
+    connection.suspend();
+    receipt.whenDone(() => this.#resume(connection, refusal));
     return true;
   }
 
@@ -211,18 +211,18 @@ export class OtherClients {
     this.#machines.ask({ ...question, isConclusive: isFound, onAnswer }, then);
   }
 
-  #letGo(connection: DispatcherConnection, refusal: Failure | undefined): void {
+  #resume(connection: DispatcherConnection, refusal: Failure | undefined): void {
     this.#prepared.set(connection, refusal);
-    connection.letGo();
+    connection.resume();
   }
 }
 
 /** Defers the command, and returns a function that answers it. The client's later commands wait until then. */
 export function deferring(connection: DispatcherConnection): (reply: Reply) => void {
   const ticket = connection.defer();
-  connection.holdBack();
+  connection.suspend();
   return (reply) => {
     ticket.answer(reply);
-    connection.letGo();
+    connection.resume();
   };
 }

@@ -163,10 +163,10 @@ export class Queueing<C extends Client> {
    */
   #finishFirst(client: C, step: OwnerStep, finish: Finish): void {
     const { connection } = client;
-    connection.holdBack();
+    connection.suspend();
     this.#role.onTransaction(client, step, (theirs) => {
       const reply = finish(theirs);
-      connection.letGo();
+      connection.resume();
       return reply;
     });
   }

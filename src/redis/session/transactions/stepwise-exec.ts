@@ -75,14 +75,14 @@ export class StepwiseExec {
     const { connection } = this.#deps;
     this.#early.begin(this.#step.kind === 'execute' && this.#step.watches.length > 0);
     const ticket = connection.defer();
-    connection.holdBack();
+    connection.suspend();
     const diversion = (connection.diversion = new Diversion());
     diversion.runAll(this.#steps(), (answer) => {
       connection.diversion = undefined;
       if ('raw' in answer) ticket.answerRaw(answer.raw);
       else ticket.answer(answer.reply);
       if (diversion.isLast) connection.closeAfterReplies();
-      connection.letGo();
+      connection.resume();
     });
   }
 

@@ -22,9 +22,9 @@ export function passOnLibrariesChange(
   const order = librariesOrderIn(args);
   if (order instanceof Failure) return connection.reply(order);
   const ticket = connection.defer();
-  connection.holdBack();
+  connection.suspend();
   change(order.change, clientNameOf(connection), (refusal) => {
     ticket.answer(refusal === undefined ? order.reply : orderErrorOf(refusal));
-    connection.letGo();
+    connection.resume();
   });
 }

@@ -59,11 +59,11 @@ export function lookAtOwned(client: SlaveClient, deps: Omit<Looking, 'since' | '
   const answer = (reply: Reply): void => {
     progress.isAnswered = true;
     ticket.answer(reply);
-    if (progress.isHeld) connection.letGo();
+    if (progress.isHeld) connection.resume();
   };
   deps.data.behindAll(client, (since) => lookThrough({ since, answer, restarts: 0, ...deps }, []));
   progress.isHeld = !progress.isAnswered;
-  if (progress.isHeld) connection.holdBack();
+  if (progress.isHeld) connection.suspend();
 }
 
 /**
@@ -93,12 +93,12 @@ function awaitsDisk(looking: Looking, questions: readonly Question[]): boolean {
   if (open.length === 0) return false;
   const listing = looking.listing ?? (keys && new KeysListing(state, keys));
   // Leases may have run out meanwhile.
-  const letGo = (): void => data.whenSure((since) => resume({ ...looking, listing, since }, questions));
-  cold.awaitAll({ letGo }, open);
+  const resume = (): void => data.whenSure((since) => lookAgain({ ...looking, listing, since }, questions));
+  cold.awaitAll({ resume }, open);
   return true;
 }
 
-function resume(looking: Looking, arrived: readonly Question[]): void {
+function lookAgain(looking: Looking, arrived: readonly Question[]): void {
   const { keys, listing, restarts } = looking;
   if (keys === undefined || listing?.catchUp(looking.now()) !== false) return lookThrough(looking, arrived);
   if (restarts === RESTARTS_MAX) return looking.answer(restless);

@@ -52,7 +52,7 @@ export interface ColdHost extends Pick<Clock, 'now' | 'after'> {
 }
 
 /** A client, or a command that reads page after page. */
-type Waiter = Pick<ColdClient, 'isClosing' | 'letGo'>;
+type Waiter = Pick<ColdClient, 'isClosing' | 'resume'>;
 
 interface Wait {
   /** What is still to be prefetched, in reverse order. */
@@ -80,7 +80,7 @@ export class ColdCommands {
   /** Whether these commands have to wait. If so, the client is held back. */
   holds(client: ColdClient, requests: readonly Request[]): boolean {
     const isHeld = this.#waits.has(client) || (this.#host.isCold() && this.#begins(client, requests));
-    if (isHeld) client.holdBack();
+    if (isHeld) client.suspend();
     return isHeld;
   }
 
@@ -160,7 +160,7 @@ export class ColdCommands {
       if (now < wait.until && !client.isClosing && !this.#advance(wait)) this.#waits.set(client, wait);
       else {
         released += 1;
-        client.letGo();
+        client.resume();
       }
     }
     this.#lookLater();

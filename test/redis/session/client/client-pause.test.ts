@@ -23,7 +23,7 @@ describe('CLIENT PAUSE', () => {
     );
   });
 
-  const client = { holdBack: () => undefined, letGo: () => (freed += 1) };
+  const client = { suspend: () => undefined, resume: () => (freed += 1) };
 
   const wordsOf = (text: string): readonly Buffer[] => text.split(' ').map((word) => Buffer.from(word));
 

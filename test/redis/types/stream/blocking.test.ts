@@ -40,8 +40,8 @@ class Scene {
         database: 0,
         reply,
         defer,
-        holdBack() {},
-        letGo() {},
+        suspend() {},
+        resume() {},
       } as unknown as BlockingClient;
       block({ connection }, { spec: commandOf(args[0] as Buffer) as CommandSpec, args }, this.blocked, {
         keepsWaiters: () => false,

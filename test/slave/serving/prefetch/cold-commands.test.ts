@@ -16,14 +16,14 @@ const keysReadBy = (words, selected, isCache = false) =>
 class Client {
   readonly database = 0;
   isClosing = false;
-  isHeldBack = false;
+  isSuspended = false;
 
-  holdBack(): void {
-    this.isHeldBack = true;
+  suspend(): void {
+    this.isSuspended = true;
   }
 
-  letGo(): void {
-    this.isHeldBack = false;
+  resume(): void {
+    this.isSuspended = false;
   }
 }
 
@@ -74,10 +74,14 @@ describe('commands on keys that are not in memory', () => {
     expect(bench.commands.holds(hot, batchOf('GET hot'))).to.equal(false);
     bench.arrived.add('cold2');
     bench.pass(1);
-    expect([cold.isHeldBack, hot.isHeldBack]).to.deep.equal([true, false]);
+    expect([cold.isSuspended, hot.isSuspended]).to.deep.equal([true, false]);
     bench.arrived.add('cold1');
     bench.pass(1);
-    expect([cold.isHeldBack, bench.commands.holds(cold, batch), bench.due]).to.deep.equal([false, false, []]);
+    expect([cold.isSuspended, bench.commands.holds(cold, batch), bench.due]).to.deep.equal([
+      false,
+      false,
+      [],
+    ]);
   });
 
   it('are not looked for while the store is warm', () => {
@@ -89,17 +93,17 @@ describe('commands on keys that are not in memory', () => {
     const [bench, client, batch] = [new Bench(), new Client(), batchOf('GET cold')];
     bench.commands.holds(client, batch);
     bench.pass(WAIT_MS_MAX - 1);
-    expect(client.isHeldBack).to.equal(true);
+    expect(client.isSuspended).to.equal(true);
     bench.pass(1);
-    expect([client.isHeldBack, bench.commands.holds(client, batch)]).to.deep.equal([false, false]);
+    expect([client.isSuspended, bench.commands.holds(client, batch)]).to.deep.equal([false, false]);
   });
 
   it('stay held if somebody else lets their client go, so that no later hold is ended by mistake', () => {
     const [bench, client, batch] = [new Bench(), new Client(), batchOf('GET cold')];
     bench.commands.holds(client, batch);
-    client.letGo();
+    client.resume();
     bench.isCold = false;
-    expect([bench.commands.holds(client, batch), client.isHeldBack]).to.deep.equal([true, true]);
+    expect([bench.commands.holds(client, batch), client.isSuspended]).to.deep.equal([true, true]);
   });
 
   it('are asked for in slices, of which only a few are under way', () => {
@@ -111,7 +115,7 @@ describe('commands on keys that are not in memory', () => {
     for (let turn = 0; turn < 10; turn += 1) bench.pass(1);
     expect(bench.asked).to.have.length(128);
     for (const name of names) bench.arrived.add(name);
-    while (client.isHeldBack) bench.pass(1);
+    while (client.isSuspended) bench.pass(1);
     expect(bench.asked).to.deep.equal(names);
   });
 
