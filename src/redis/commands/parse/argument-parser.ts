@@ -33,6 +33,16 @@ export class ArgumentParser {
     return this.#failure === undefined ? Math.max(0, this.#args.length - this.#at) : 0;
   }
 
+  /** The index of the next argument. */
+  get position(): number {
+    return this.#at;
+  }
+
+  /** The next argument, which is not consumed. */
+  peek(): Buffer | undefined {
+    return this.#args[this.#at];
+  }
+
   get hasMore(): boolean {
     noteWork();
     return this.remaining > 0;

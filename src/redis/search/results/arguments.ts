@@ -1,5 +1,5 @@
-/** Reads a command's arguments in sequence, with RediSearch's number syntax and error messages. */
-import { noteWork } from '../../../common/memory/drawing.ts';
+/** An `ArgumentParser` with RediSearch's number syntax and error messages. Errors are thrown instead of recorded. */
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { endOf } from '../../commands/parse/double.ts';
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { searchError } from '../errors.ts';
@@ -18,39 +18,35 @@ const badArguments = (option: string, why: string): Refusal =>
 
 /** The `option` parameter of a method is the option name to quote if the method throws a `Refusal`. */
 export class Arguments {
-  readonly #args: readonly Buffer[];
-  #at = 0;
+  readonly #parser: ArgumentParser;
 
   constructor(args: readonly Buffer[]) {
-    this.#args = args;
+    this.#parser = new ArgumentParser(args);
   }
 
   get remaining(): number {
-    return this.#args.length - this.#at;
+    return this.#parser.remaining;
   }
 
   /** Peeks at the next argument, in upper case. Empty if no argument is left. */
   get keyword(): string {
-    return this.#args[this.#at]?.toString('latin1', 0, WORD_BYTES_MAX).toUpperCase() ?? '';
+    return this.#parser.peek()?.toString('latin1', 0, WORD_BYTES_MAX).toUpperCase() ?? '';
   }
 
   /** Consumes the next argument if it is this keyword. */
   accept(keyword: string): boolean {
-    if (this.#args[this.#at]?.length !== keyword.length || this.keyword !== keyword) return false;
+    if (this.#parser.peek()?.length !== keyword.length || this.keyword !== keyword) return false;
     this.skip();
     return true;
   }
 
   skip(): void {
-    noteWork();
-    this.#at += 1;
+    this.#parser.bytes();
   }
 
   bytes(option: string): Buffer {
-    const bytes = this.#args[this.#at];
-    if (bytes === undefined) throw badArguments(option, MISSING);
-    this.skip();
-    return bytes;
+    if (this.remaining === 0) throw badArguments(option, MISSING);
+    return this.#parser.bytes();
   }
 
   text(option: string): string {
@@ -72,7 +68,7 @@ export class Arguments {
 
   /** Consumes the next argument if it is a non-negative integer. */
   acceptCount(): number | undefined {
-    const value = finiteIn(this.#args[this.#at]);
+    const value = finiteIn(this.#parser.peek());
     if (value === undefined || !Number.isInteger(value) || value < 0 || value > 2 ** 63) return undefined;
     this.skip();
     return value;
@@ -82,8 +78,7 @@ export class Arguments {
   list(option: string): Arguments {
     const count = this.integer(option);
     if (count > this.remaining) throw badArguments(option, MISSING);
-    this.#at += count;
-    return new Arguments(this.#args.slice(this.#at - count, this.#at));
+    return new Arguments(this.#parser.several(count));
   }
 
   /** Consumes all remaining arguments. */
@@ -93,8 +88,8 @@ export class Arguments {
 
   /** Builds the error that reports the next argument as unknown. */
   unknown(within = '<main>'): Refusal {
-    const word = this.#args[this.#at]?.toString('latin1', 0, WORD_BYTES_MAX) ?? '';
-    return searchError(`Unknown argument \`${word}\` at position ${this.#at} for ${within}`);
+    const word = this.#parser.peek()?.toString('latin1', 0, WORD_BYTES_MAX) ?? '';
+    return searchError(`Unknown argument \`${word}\` at position ${this.#parser.position} for ${within}`);
   }
 }
 
