@@ -1,4 +1,9 @@
-/** The connection to the target of a MIGRATE. Its errors are those of Redis. */
+/**
+ * The connection to the target of a MIGRATE. Its errors are those of Redis.
+ *
+ * A client chooses the target, so this is not a `ClientConnection`: the host must stay out of the cluster's DNS cache,
+ * and invalid bytes that arrive with the last reply must fail the exchange before its replies are handed over.
+ */
 import { Socket } from 'node:net';
 
 import { noteProgress } from '../../../common/progress.ts';

@@ -11,7 +11,7 @@ export const fixedThreshold = (value: number): Threshold => ({ value, offer: () 
 
 /**
  * The largest of the `count` smallest distances, which are kept in a heap. Infinite until `count` distances have been
- * offered.
+ * offered. This is not the heap of `results/sorting.ts`, whose comparison callback would slow down every scan.
  */
 export class KthSmallest implements Threshold {
   value = Infinity;
