@@ -4,9 +4,8 @@ import { createServer } from 'node:net';
 
 import { expect } from 'chai';
 
-import { socketsOf } from '../../../src/common/io/sockets/sockets.ts';
+import { socketsOf, takeOver } from '../../../src/common/io/sockets/sockets.ts';
 import { SLICE_BYTES } from '../../../src/common/util/slices.ts';
-import { BusyConnection } from '../../../src/gateway/io/busy-connection.ts';
 import { ClientConnection } from '../../../src/redis/protocol/io/client-connection.ts';
 
 const SLICES = 6;
@@ -15,12 +14,12 @@ const LONG = Buffer.alloc(SLICES * SLICE_BYTES + 1, 'x');
 describe('a long command', () => {
   // The order matters: a process keeps its epoll sockets once it has opened them.
   const kinds = [
-    ['a client', ClientConnection, 'net'],
-    ["a busy link on Node's sockets", BusyConnection, 'net'],
-    ['a busy link on the fastest sockets', BusyConnection, 'auto'],
+    ['a client', undefined, 'net'],
+    ["a busy link on Node's sockets", takeOver, 'net'],
+    ['a busy link on the fastest sockets', takeOver, 'auto'],
   ] as const;
 
-  for (const [name, Connection, sockets] of kinds)
+  for (const [name, move, sockets] of kinds)
     it(`of ${name} arrives in its place, and reports each slice`, async () => {
       await socketsOf(sockets);
       const chunks: Buffer[] = [];
@@ -33,7 +32,7 @@ describe('a long command', () => {
       await once(server, 'listening');
       let reports = 0;
       await new Promise((resolve) => {
-        const connection = new Connection(
+        const connection = new ClientConnection(
           { host: '127.0.0.1', port: server.address().port, keepAliveMs: 0 },
           {
             opened: () =>
@@ -42,6 +41,7 @@ describe('a long command', () => {
             replies: () => undefined,
             closed: resolve,
           },
+          move,
         );
       });
       server.close();

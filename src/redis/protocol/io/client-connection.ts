@@ -14,7 +14,9 @@ import { createConnection, type Socket } from 'node:net';
 import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 
 import { dialling } from '../../../common/io/names.ts';
+import type { ClientSocket } from '../../../common/io/sockets/socket.ts';
 import { addAll } from '../../../common/util/add-to.ts';
+import { copyOfPart } from '../../../common/util/short-copy.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { ReplyScanner, SIGN } from '../scanner.ts';
 import { encodeCommand } from '../writer.ts';
@@ -22,6 +24,12 @@ import { LongWrites } from './long-writes.ts';
 
 const NO_AUTH = Buffer.from('-NOAUTH ');
 const WRONG_PASSWORD = Buffer.from('-WRONGPASS ');
+
+const ENDED = 'the server closed the connection';
+const CLOSED = 'the connection was closed';
+
+/** One link carries the replies for all clients, so it may read 2 MiB per event-loop turn, as a Node socket does. */
+const READS_PER_TURN = 32;
 
 const startsWith = (reply: Buffer, start: Buffer): boolean => reply.subarray(0, start.length).equals(start);
 
@@ -62,19 +70,33 @@ export interface ClientOptions extends Entry {
 
 export class ClientConnection {
   readonly #socket: Socket;
+  /** The socket that has taken the connection over from `#socket`, if any. */
+  #fastSocket: ClientSocket | undefined;
+  #writeNextSlice: (() => void) | undefined;
   readonly #handler: ClientHandler;
   readonly #scanner = new ReplyScanner();
   #isClosed = false;
   #isCorked = false;
   readonly #output = new LongWrites({
-    write: (bytes, then) => this.#write(bytes, then),
+    write: (bytes, then) =>
+      this.#fastSocket === undefined
+        ? this.#write(bytes, then)
+        : this.#writeFast(this.#fastSocket, bytes, then),
     progressed: () => this.#handler.progressed?.(),
   });
   #isLoggingIn: boolean;
   /** Why the server has refused the log-in. */
   #refusal: Buffer | undefined;
 
-  constructor({ host, port, keepAliveMs, login, tls }: ClientOptions, handler: ClientHandler) {
+  /**
+   * A high-traffic link passes `takeOver`, which moves the open connection to an epoll socket. Such a link has neither
+   * TLS nor a login, sends only after `opened`, and does not count `waitingBytes` and `receivedBytes`.
+   */
+  constructor(
+    { host, port, keepAliveMs, login, tls }: ClientOptions,
+    handler: ClientHandler,
+    takeOver?: (socket: Socket) => ClientSocket,
+  ) {
     this.#isLoggingIn = login !== undefined;
     this.#handler = handler;
     this.#socket = dialling(host, (byName) => {
@@ -82,12 +104,10 @@ export class ClientConnection {
       return tls === undefined ? createConnection(at) : connectSecurely({ ...tls, ...at });
     })
       .on('connect', () => this.#socket.setNoDelay(true).setKeepAlive(true, keepAliveMs))
-      .on(tls === undefined ? 'connect' : 'secureConnect', () => handler.opened())
-      .on('data', (chunk: Buffer) => this.#onData(chunk))
-      .on('error', (error: Error) => this.close(reasonOf(error)))
-      // A server that ends its half of the connection sends no more replies.
-      .on('end', () => this.close('the server closed the connection'))
-      .on('close', () => this.close('the connection was closed'));
+      .on('error', (error: Error) => this.#fastSocket === undefined && this.close(reasonOf(error)));
+    if (takeOver === undefined) this.#read();
+    else this.#socket.on('connect', () => this.#readFast(takeOver(this.#socket)));
+    this.#socket.on(tls === undefined ? 'connect' : 'secureConnect', () => handler.opened());
     if (tls !== undefined) this.#socket.on('connect', () => handler.encrypting?.());
     // Callers may send before the connection is open.
     if (login !== undefined) this.send(encodeCommand(['AUTH', login.user, login.password]));
@@ -124,6 +144,19 @@ export class ClientConnection {
     if (!this.#isClosed && !this.#socket.destroyed) then();
   }
 
+  #writeFast(socket: ClientSocket, bytes: Buffer, then?: () => void): void {
+    this.#writeNextSlice = then;
+    socket.write([bytes]);
+    if (socket.waitingBytes === 0) this.#onDrained();
+  }
+
+  /** Writes the next slice of a long write. This is deferred, since a socket may signal "drained" inside `write`. */
+  #onDrained(): void {
+    const then = this.#writeNextSlice;
+    this.#writeNextSlice = undefined;
+    if (then !== undefined) setImmediate(() => this.#isClosed || then());
+  }
+
   /** Writes at once what was sent in this turn. */
   flush(): void {
     if (!this.#isCorked) return;
@@ -134,8 +167,29 @@ export class ClientConnection {
   close(why: string): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#socket.destroy();
+    (this.#fastSocket ?? this.#socket).destroy();
     this.#handler.closed(why);
+  }
+
+  #read(): void {
+    this.#socket
+      .on('data', (chunk: Buffer) => this.#onData(chunk))
+      // A server that ends its half of the connection sends no more replies.
+      .on('end', () => this.close(ENDED))
+      .on('close', () => this.close(CLOSED));
+  }
+
+  #readFast(socket: ClientSocket): void {
+    this.#fastSocket = socket;
+    socket.open({
+      readsPerTurn: READS_PER_TURN,
+      received: ({ bytes, at, end }) =>
+        this.#onData(socket.keepsInput ? bytes.subarray(at, end) : copyOfPart(bytes, at, end)),
+      ended: () => this.close(ENDED),
+      drained: () => this.#onDrained(),
+      finished: () => undefined,
+      closed: (code) => this.close(code === undefined ? CLOSED : (REASONS[code] ?? code)),
+    });
   }
 
   /** Handles the reply to AUTH. Returns it if the handler must see it, and otherwise an empty list. */
@@ -174,7 +228,7 @@ export const CONNECTION_REFUSED = 'connection refused';
 const REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: CONNECTION_REFUSED,
   ECONNRESET: 'the connection was reset',
-  EPIPE: 'the connection was closed',
+  EPIPE: CLOSED,
   ETIMEDOUT: 'the connection timed out',
   EHOSTUNREACH: 'no route to the host',
   ENETUNREACH: 'no route to the network',
@@ -188,9 +242,6 @@ const REASONS: Readonly<Record<string, string>> = {
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: UNKNOWN_AUTHORITY,
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNKNOWN_AUTHORITY,
 };
-
-/** A readable reason for a system error code such as `ECONNRESET`. */
-export const reasonOfCode = (code: string): string => REASONS[code] ?? code;
 
 /** A readable reason for an error. OpenSSL errors have one in `reason`, without their numeric codes. */
 export const reasonOf = (error: Error & { readonly reason?: string }): string =>
