@@ -15,6 +15,7 @@
  *
  * Time and addresses are the business of `session.ts`.
  */
+import { doublingPauseMs } from '../common/util/doubling-pause.ts';
 import { causeOf, type FaultCode, faults, type UncertainReason } from '../common/fault.ts';
 import { below, type Prng } from '../common/util/prng.ts';
 
@@ -67,15 +68,14 @@ const isFaultCode = (word: string): word is FaultCode => Object.hasOwn(faults, w
  * The bounds of the back-off: short enough to notice the end of a one-second failover, long enough not to overload a
  * server in trouble.
  */
-const BACK_OFF_FIRST_MS = 20;
-const BACK_OFF_MAX_MS = 200;
+const BACK_OFF = { firstMs: 20, maxMs: 200 };
 
 /**
  * How long to wait before the next try after `waits` earlier waits: twice as long each time, plus up to half of it at
  * random.
  */
 export function backOffMs(waits: number, random: Prng): number {
-  const base = Math.min(BACK_OFF_MAX_MS, BACK_OFF_FIRST_MS * 2 ** Math.min(waits, 16));
+  const base = doublingPauseMs(BACK_OFF, waits);
   // Without the random part, clients that failed together would retry together every time.
   return base + below(random, base / 2 + 1);
 }

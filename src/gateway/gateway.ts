@@ -70,7 +70,6 @@ import {
   type LinkName,
   newLink,
   newState,
-  PAUSE_MIN_MS,
   queuedOf,
   type State,
 } from './state.ts';
@@ -397,7 +396,7 @@ function onView(state: State, { view, unavailable, now }: Input & { kind: 'view'
     else if (ownerLink(state, lane) !== lane.link) loseOwner(state, lane, now);
     if (!lane.open && lane.epoch !== epochOf(state, lane)) {
       lane.retryAt = undefined;
-      lane.pauseMs = PAUSE_MIN_MS;
+      lane.pauses = 0;
     }
     if (!lane.open) tryOpen(state, lane, now);
   }

@@ -28,6 +28,7 @@
  *
  * Answers and other effects are collected in `state.effects`.
  */
+import { doublingPauseMs } from '../common/util/doubling-pause.ts';
 import { extended } from '../common/busy.ts';
 import type { Deque } from '../common/util/deque.ts';
 import { EMPTY } from '../common/util/empty.ts';
@@ -60,8 +61,7 @@ import {
   newForward,
   NO_SCRIPTS,
   NOT_NUMBERED,
-  PAUSE_MAX_MS,
-  PAUSE_MIN_MS,
+  PAUSE,
   queuedOf,
   slaveOf,
   type State,
@@ -287,7 +287,7 @@ export function onReply(state: State, forward: Forward, raw: Buffer, now: Instan
   const comesAgain =
     refusalOf(raw, forward.write) !== undefined || isOpenFor(forward, raw) || isReadAgain(forward, raw);
   if (!comesAgain) {
-    lane.pauseMs = PAUSE_MIN_MS;
+    lane.pauses = 0;
     if (!forward.answered) answer(state, forward, raw);
     noteHeard(state, forward, raw, now);
   } else {
@@ -335,8 +335,8 @@ export function onDrained(state: State, lane: Lane, now: Instant): void {
     lane.refused && lane.epoch === epochOf(state, lane) && lane.link === ownerLink(state, lane);
   lane.refused = false;
   if (sameAsRefused && !failWrites(state, lane, now)) {
-    lane.retryAt = after(now, lane.pauseMs);
-    lane.pauseMs = Math.min(lane.pauseMs * 2, PAUSE_MAX_MS);
+    lane.retryAt = after(now, doublingPauseMs(PAUSE, lane.pauses));
+    lane.pauses += 1;
     state.retryAt = earlier(state.retryAt, lane.retryAt);
   }
   if (queuedOf(lane) === 0) state.troubled.delete(lane);

@@ -15,7 +15,7 @@ import type { Deque } from '../common/util/deque.ts';
 import { after, type Instant, later } from '../common/time.ts';
 import { expire, giveUp, isOver, overdueAt } from './lane.ts';
 import { expireReadLinks } from './readers.ts';
-import { earlier, type Forward, type Link, PAUSE_MIN_MS, type State } from './state.ts';
+import { earlier, type Forward, type Link, type State } from './state.ts';
 
 /** The minimum time between two scans, so that a burst of deadlines costs one scan instead of a thousand. */
 export const DEADLINE_GRAIN_MS = 10;
@@ -26,7 +26,7 @@ export function expireOverdue(state: State, now: Instant): void {
   for (const lane of state.troubled) {
     // Queued commands wait behind those in flight, so they do not expire while the slave keeps answering. Refusals do
     // not count as progress.
-    const isRefused = lane.refused || lane.pauseMs > PAUSE_MIN_MS;
+    const isRefused = lane.refused || lane.pauses > 0;
     if (lane.sent > 0 && !isRefused && lane.link !== undefined)
       lane.drainingAt = later(lane.drainingAt, lane.link.heardAt);
     for (const queue of [lane.returned, lane.waiting]) next = expireQueue(state, queue, next, now);

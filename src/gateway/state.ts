@@ -202,8 +202,8 @@ export interface Lane {
   refused: boolean;
   /** The time and the epoch at which the lane's writes began to get NOREPLICAS. */
   shortage: { readonly since: Instant; readonly epoch: number } | undefined;
-  /** How long to pause after the next refusal. */
-  pauseMs: number;
+  /** The number of pauses in a row, which sets the length of the pause after the next refusal. */
+  pauses: number;
   /** The time of the slave's last reply while the lane was draining its commands in flight before switching links. */
   drainingAt: Instant;
   /** When the retry pause ends. Until then, only a new epoch of the partition triggers a retry. */
@@ -328,8 +328,7 @@ export interface State {
  * The retry pause after a refusal starts at 10 ms and doubles up to 100 ms. This adds little delay to a short failover,
  * and avoids a flood of retries during a long one.
  */
-export const PAUSE_MIN_MS = 10;
-export const PAUSE_MAX_MS = 100;
+export const PAUSE = { firstMs: 10, maxMs: 100 };
 
 export function newState(config: Config): State {
   const lanes = Array.from({ length: config.partitions }, (_, index) => newLane(partition(index)));
@@ -378,7 +377,7 @@ const newLane = (place: Partition): Lane => ({
   hasWaits: false,
   refused: false,
   shortage: undefined,
-  pauseMs: PAUSE_MIN_MS,
+  pauses: 0,
   drainingAt: LONG_AGO,
   retryAt: undefined,
 });

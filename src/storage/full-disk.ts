@@ -5,6 +5,7 @@
  * Retried work must rewrite everything since the last successful flush, because NFS and thin volumes may report ENOSPC
  * only at the flush, after dropping the data (fsync(2)).
  */
+import { doublingPauseMs } from '../common/util/doubling-pause.ts';
 import { pause, type Platform } from './platform.ts';
 import type { Task } from './task.ts';
 
@@ -29,10 +30,10 @@ const FREE_BYTES_MIN = 1_048_576;
 const LOOKS_MAX = 40;
 
 /**
- * The longest pause between retries. A thin volume reports free space when it has none, so the pause grows with each
+ * The pause between retries. A thin volume reports free space when it has none, so the pause grows with each
  * failed try. LMDB prints a line for each failure.
  */
-const PAUSE_MS_MAX = 4_000;
+const PAUSE = { firstMs: LOOK_MS, maxMs: 4_000 };
 
 export class FullDisk {
   readonly #platform: Platform;
@@ -68,8 +69,8 @@ export class FullDisk {
   }
 
   *#repeat<Result>(work: () => Task<Result>): Task<Result> {
-    for (let pauseMs = LOOK_MS; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
-      yield* pause(this.#platform.loop, pauseMs);
+    for (let pauses = 0; ; pauses += 1) {
+      yield* pause(this.#platform.loop, doublingPauseMs(PAUSE, pauses));
       yield* this.#space();
       try {
         return yield* work();

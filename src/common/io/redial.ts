@@ -1,40 +1,35 @@
 /** Dials again after a failure. The first pause is short, and each further one is twice as long, up to a limit. */
 import type { Clock } from '../runner.ts';
+import { doublingPauseMs, type PauseLimits } from '../util/doubling-pause.ts';
 import { machineClock } from './clock.ts';
 
-export interface RedialLimits {
-  readonly firstMs: number;
-  readonly maxMs: number;
-}
-
 export class Redial {
-  readonly #limits: RedialLimits;
+  readonly #limits: PauseLimits;
   readonly #dial: () => void;
   readonly #clock: Pick<Clock, 'after'>;
-  #pauseMs: number;
+  #pauses = 0;
   #callOff: (() => void) | undefined;
 
-  constructor(limits: RedialLimits, dial: () => void, clock: Pick<Clock, 'after'> = machineClock) {
+  constructor(limits: PauseLimits, dial: () => void, clock: Pick<Clock, 'after'> = machineClock) {
     this.#limits = limits;
     this.#dial = dial;
     this.#clock = clock;
-    this.#pauseMs = limits.firstMs;
   }
 
   /** Whether the next pause is the longest one. */
   get isSlowest(): boolean {
-    return this.#pauseMs >= this.#limits.maxMs;
+    return doublingPauseMs(this.#limits, this.#pauses) >= this.#limits.maxMs;
   }
 
   /** Dials after the next pause. */
   later(): void {
-    this.#callOff = this.#clock.after(this.#pauseMs, this.#dial);
-    this.#pauseMs = Math.min(this.#pauseMs * 2, this.#limits.maxMs);
+    this.#callOff = this.#clock.after(doublingPauseMs(this.#limits, this.#pauses), this.#dial);
+    this.#pauses += 1;
   }
 
   /** Call this when the other side has answered: the next pause is short again. */
   reset(): void {
-    this.#pauseMs = this.#limits.firstMs;
+    this.#pauses = 0;
   }
 
   stop(): void {

@@ -4,9 +4,9 @@
  * A child that ran for a while is restarted almost at once. If it keeps exiting early, the delay doubles each time. If
  * it exits five times in a row because it was started wrongly, it is given up.
  */
+import { doublingPauseMs } from '../../common/util/doubling-pause.ts';
 
-const DELAY_MIN_MS = 100;
-const DELAY_MAX_MS = 5_000;
+const DELAY = { firstMs: 100, maxMs: 5_000 };
 
 /** A child that has run this long has started successfully, so its exit resets the backoff. */
 const YOUNG_MS = 10_000;
@@ -17,11 +17,11 @@ const HOPELESS_MAX = 5;
 
 /** What is remembered of a child from one run to the next. */
 export interface History {
-  readonly delayMs: number;
+  readonly restarts: number;
   readonly hopeless: number;
 }
 
-export const newborn: History = { delayMs: DELAY_MIN_MS, hopeless: 0 };
+export const newborn: History = { restarts: 0, hopeless: 0 };
 
 export interface Death {
   readonly livedMs: number;
@@ -34,10 +34,10 @@ export type Verdict =
   | { readonly kind: 'give up' };
 
 export function afterDeath(before: History, { livedMs, status }: Death): Verdict {
-  const { delayMs, hopeless } = livedMs >= YOUNG_MS ? newborn : before;
+  const { restarts, hopeless } = livedMs >= YOUNG_MS ? newborn : before;
   const isHopeless = status !== undefined && HOPELESS_STATUSES.includes(status) && livedMs < YOUNG_MS;
   const count = isHopeless ? hopeless + 1 : 0;
   if (count >= HOPELESS_MAX) return { kind: 'give up' };
-  const history = { delayMs: Math.min(delayMs * 2, DELAY_MAX_MS), hopeless: count };
-  return { kind: 'restart', afterMs: delayMs, history };
+  const history = { restarts: restarts + 1, hopeless: count };
+  return { kind: 'restart', afterMs: doublingPauseMs(DELAY, restarts), history };
 }

@@ -5,6 +5,7 @@
  * The mover persists no state. After a start, a broken link, a failover or a flush it scans both sides again, which is
  * idempotent.
  */
+import { doublingPauseMs } from '../../common/util/doubling-pause.ts';
 import type { Key } from '../../common/ids.ts';
 import type { World } from '../context.ts';
 import { AbortedError, PiazzaError, RefusedError } from '../../client/errors.ts';
@@ -25,8 +26,7 @@ const REST_MS_MIN = 100;
 const REST_MS_MAX = 300;
 
 /** The pause before reconnecting, which doubles with each failure. */
-const PAUSE_MS_MIN = 100;
-const PAUSE_MS_MAX = 2_000;
+const PAUSE = { firstMs: 100, maxMs: 2_000 };
 
 /** What a Redis answers during a failover, a restart, a long script, or while slots move. */
 const PASSING = ['MOVED', 'ASK', 'TRYAGAIN', 'CLUSTERDOWN', 'LOADING', 'BUSY', 'MASTERDOWN', 'READONLY'];
@@ -119,7 +119,7 @@ export class ScanMover implements Mover {
     const why = error instanceof RefusedError ? `${error.code} ${error.message}` : error.message;
     if (this.#failures === 0) this.#deps.say(`${why}; both sides will be scanned again`);
     this.#phase = 'copying';
-    await this.#deps.world.sleep(Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** this.#failures), signal);
+    await this.#deps.world.sleep(doublingPauseMs(PAUSE, this.#failures), signal);
     this.#failures += 1;
   }
 

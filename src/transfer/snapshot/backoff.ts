@@ -1,4 +1,5 @@
 /** Exponential backoff while a snapshot makes no progress, with a time limit. */
+import { doublingPauseMs } from '../../common/util/doubling-pause.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 
@@ -12,12 +13,11 @@ const RETRY_MS_MAX = 30_000;
  */
 const CHECKPOINTS_MS = 600_000;
 
-const PAUSE_FIRST_MS = 5;
-const PAUSE_MAX_MS = 200;
+const PAUSE = { firstMs: 5, maxMs: 200 };
 
 export class Backoff {
   readonly #context: Context;
-  #pauseMs = PAUSE_FIRST_MS;
+  #pauses = 0;
   /** The time of the first pause since the last progress. */
   #sinceMs: number | undefined;
   /** When a slave last said WAIT. */
@@ -30,7 +30,7 @@ export class Backoff {
   /** Resets the backoff after progress. */
   renew(): void {
     this.#sinceMs = undefined;
-    this.#pauseMs = PAUSE_FIRST_MS;
+    this.#pauses = 0;
   }
 
   /** Pauses because no slave has answered for partition `index`. */
@@ -51,8 +51,8 @@ export class Backoff {
 
   async #sleep(): Promise<void> {
     const { world, call } = this.#context;
-    await world.sleep(this.#pauseMs, call.signal);
-    this.#pauseMs = Math.min(PAUSE_MAX_MS, 2 * this.#pauseMs);
+    await world.sleep(doublingPauseMs(PAUSE, this.#pauses), call.signal);
+    this.#pauses += 1;
   }
 }
 
