@@ -283,6 +283,12 @@ describe('the house', () => {
       expect(linesThat(others, (line) => /\.role = /.test(line))).to.deep.equal([]);
     });
 
+    it('suspend a connection only through SuspendedCommand', () => {
+      const others = sources.filter((file) => !file.endsWith('/suspended-command.ts'));
+      const byHand = /(connection|client|reader)\.(suspend|resume)\(/;
+      expect(linesThat(others, (line) => byHand.test(line))).to.deep.equal([]);
+    });
+
     // A script or a name can put any words into an error. `common/fault.ts` knows which of them a server has chosen.
     it("decide by an error's kind and origin, and not by its text", () => {
       const text = String.raw`\b(reply|answer|failure|refusal|checked|theirs|outcome|error|met)\??\.text\b`;

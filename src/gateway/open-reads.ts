@@ -20,9 +20,13 @@ import type { CommandSpec } from '../redis/commands/registry.ts';
 import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import { decodeReply } from '../redis/protocol/scanner.ts';
 import { weightOf } from '../redis/protocol/writer.ts';
-import type { Pausable } from '../redis/session/client/client-pause.ts';
 import { after } from './commands/tickets.ts';
 import { refusalOf } from './refusal.ts';
+import {
+  suspend,
+  type Suspendable,
+  type SuspendedCommand,
+} from '../redis/protocol/suspension/suspended-command.ts';
 
 /** The number of this gateway's unanswered commands whose replies need room in the partition's reply cache. */
 export interface KeptCount {
@@ -40,19 +44,19 @@ const SHORT_ANSWERS_MIN = 1_000;
 
 /** Tracks one client's unanswered forwarded commands. A read that is wrapped in a transaction counts as a write. */
 export class OpenReads {
-  readonly #client: Pausable;
+  readonly #client: Suspendable;
   readonly #kept: KeptCount;
   /** How many short answers each command still needs before it may be sent as a transaction; initially one. */
   readonly #shortAnswersDue = new Map<CommandSpec, number>();
   #reads = 0;
   #writes = 0;
-  #isSuspended = false;
+  #write: SuspendedCommand | undefined;
   /**
    * Set if the client's last write got NOREPLICAS. A read that is wrapped in a transaction would get that error too.
    */
   #lacksReplicas = false;
 
-  constructor(client: Pausable, kept: KeptCount) {
+  constructor(client: Suspendable, kept: KeptCount) {
     this.#client = client;
     this.#kept = kept;
   }
@@ -63,9 +67,8 @@ export class OpenReads {
 
   /** Holds the client back, and returns true, if its next write must wait. */
   holdsWrite(): boolean {
-    this.#isSuspended = !this.mayWrite;
-    if (this.#isSuspended) this.#client.suspend();
-    return this.#isSuspended;
+    this.#write = this.mayWrite ? undefined : suspend(this.#client);
+    return this.#write !== undefined;
   }
 
   /**
@@ -129,9 +132,10 @@ export class OpenReads {
   };
 
   #resume(): void {
-    if (!this.#isSuspended || !this.mayWrite) return;
-    this.#isSuspended = false;
-    this.#client.resume();
+    const write = this.#write;
+    if (write === undefined || !this.mayWrite) return;
+    this.#write = undefined;
+    write.resume();
   }
 }
 

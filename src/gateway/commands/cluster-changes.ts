@@ -11,7 +11,7 @@ import { answerElsewhere, librariesOrderIn } from '../../redis/session/functions
 import type { Accounts } from '../../redis/users/accounts.ts';
 import { notHere, usersRequestIn } from '../../redis/users/change.ts';
 import type { GatewayHost } from './gateway-host.ts';
-import { holding } from './tickets.ts';
+import { suspendUntilReply } from '../../redis/protocol/suspension/suspended-command.ts';
 
 interface Asked {
   readonly connection: DispatcherConnection;
@@ -44,6 +44,6 @@ export function askForLibraries(
 
 /** The client's later commands wait until the change is in force at every server. */
 function answering(connection: DispatcherConnection, reply: Reply): (refusal: string | undefined) => void {
-  const ticket = holding(connection, connection.defer());
+  const ticket = suspendUntilReply(connection, connection.defer());
   return (refusal) => ticket.answer(refusal === undefined ? reply : orderErrorOf(refusal));
 }

@@ -10,6 +10,7 @@ import type { DispatcherConnection } from '../../redis/session/dispatcher.ts';
 import type { Origin } from '../../redis/session/tracking/tracking.ts';
 import type { ChangeRelay } from './gateway-host.ts';
 import { type Expected, ReportedAnswers } from './reported-answers.ts';
+import { SuspendedCommand } from '../../redis/protocol/suspension/suspended-command.ts';
 
 export class Hearing {
   readonly #relay: ChangeRelay;
@@ -44,12 +45,13 @@ export class Hearing {
     const isAsking = asksForChanges(spec, args);
     if (!isAsking && !(spec.name === 'ping' && this.#subscribers.hearsOfChanges(connection))) return false;
     if (this.#caughtUp.has(connection)) return false;
+    const command = new SuspendedCommand(connection);
     const goOn = (): void => {
       this.#caughtUp.add(connection);
-      connection.resume();
+      command.resume();
     };
     const isReady = isAsking && !this.#relay.isListening ? this.#relay.listen(goOn) : this.#catchUp(goOn);
-    if (!isReady) connection.suspend();
+    if (!isReady) command.suspend();
     return !isReady;
   }
 

@@ -29,6 +29,8 @@ export interface WaitsHost {
   write(partition: Partition, words: readonly string[], hear: (reply: Reply) => void): void;
   /** Sends `PIAZZA …` at once, without a guarantee of delivery. */
   tell(partition: Partition, words: readonly string[]): void;
+  /** Wakes the commands that wait for a search index. */
+  onIndexed(): void;
 }
 
 /** The waits at one partition. */
@@ -132,6 +134,7 @@ export class OwnerWaits {
     const notice = decodeNotice(raw);
     if (notice?.kind === 'probe') this.#host.tell(notice.partition, ['SERVED']);
     else if (notice?.kind === 'dropped') this.doubt([notice.partition]);
+    else if (notice?.kind === 'indexed') this.#host.onIndexed();
     else if (notice !== undefined) this.#onDelivery(this.#waitsAt(notice.partition), notice);
   }
 

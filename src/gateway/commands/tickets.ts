@@ -1,6 +1,5 @@
 /** Wrappers for tickets (the callbacks that deliver a reply to a client), which observe or transform the reply. */
 import { usersErrorIn } from '../../redis/protocol/users-errors.ts';
-import type { Pausable } from '../../redis/session/client/client-pause.ts';
 import type { Finish } from '../../redis/session/dispatcher.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
@@ -22,12 +21,6 @@ export const after = (first: (reply?: Reply, raw?: Buffer) => void, ticket: Tick
     ticket.answerRaw(raw);
   },
 });
-
-/** Pauses the client's later commands until the ticket is answered. */
-export function holding(client: Pausable, ticket: Ticket): Ticket {
-  client.suspend();
-  return after(() => client.resume(), ticket);
-}
 
 /** Passes the owner's reply through `finish`, for example if the owner runs only part of a transaction. */
 export function completed(finish: Finish, ticket: Ticket, decode = decodeReply): Ticket {

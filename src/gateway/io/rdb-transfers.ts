@@ -21,6 +21,7 @@ import type { DispatcherConnection } from '../../redis/session/role.ts';
 import type { Accounts } from '../../redis/users/accounts.ts';
 import { ownLoginAt } from '../../redis/users/io/passwords.ts';
 import { dumpOf } from './backup-child.ts';
+import { SuspendedCommand } from '../../redis/protocol/suspension/suspended-command.ts';
 
 const UNREAD_BYTES_MAX = 1 << 20;
 const LOOK_MS = 5;
@@ -62,7 +63,9 @@ export class RdbTransfers {
     const mark = randomBytes(20).toString('hex');
     let hasBegun = false;
     try {
-      connection.suspend(() => connection.closeAfterReplies());
+      new SuspendedCommand(connection, (why) => {
+        if (why === 'hang-up') connection.closeAfterReplies();
+      }).block();
       for await (const chunk of dumpOf({ address: address(), login: ownLoginAt(accounts), secretFile })) {
         if (!hasBegun) connection.push(Buffer.from(`$EOF:${mark}\r\n`));
         hasBegun = true;

@@ -7,7 +7,7 @@
  *                  │                └─► refused ─► a pause ───────────────────────────────────────┤
  *                  └──────────────────────── unless its time is over ◄────────────────────────────┘
  *
- * This file handles the timeouts. Commands and replies are handled by `blocking-command.ts`.
+ * This file decides how a wait ends. Commands and replies are handled by `blocking-command.ts`.
  *
  * Invariants
  *   1. A client gets a timeout reply only after an owner has run its command and found no data.
@@ -18,9 +18,10 @@ import type { Clock } from '../../common/runner.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { type BlockedRequest, type Ending, type Finding, PAUSE_MS } from './request.ts';
 import { RetryingClients } from './retrying-clients.ts';
-import { afterTimeout } from './timeout.ts';
+import type { Interruption, SuspendedCommand } from '../protocol/suspension/suspended-command.ts';
 
 export interface WaitingRequest extends BlockedRequest {
+  readonly suspended: SuspendedCommand;
   /** Whether an owner has run the command and found nothing to return. */
   readonly hasBlocked: boolean;
   /** Begins a wait at the owner. */
@@ -37,7 +38,6 @@ interface Blocked {
   isWaiting: boolean;
   /** How the request will end, unless its wait still brings an answer. */
   ending: Ending | undefined;
-  stopClock: () => void;
 }
 
 export class BlockedClients {
@@ -78,10 +78,9 @@ export class BlockedClients {
 
   /** Blocks a client. Each client has at most one blocking command at a time. */
   begin(request: WaitingRequest): void {
-    const blocked: Blocked = { request, isWaiting: false, ending: undefined, stopClock: () => undefined };
+    const blocked: Blocked = { request, isWaiting: false, ending: undefined };
     this.#blocked.set(request.client, blocked);
-    if (request.timeoutMs > 0)
-      blocked.stopClock = afterTimeout(this.#clock, request.timeoutMs, () => this.#end(blocked, 'timeout'));
+    if (request.timeoutMs > 0) request.suspended.expireAfter(this.#clock, request.timeoutMs);
     this.#wait(blocked);
   }
 
@@ -98,7 +97,7 @@ export class BlockedClients {
   /**
    * Ends the wait of a client whose connection is about to close. The client still gets what was already popped for it.
    */
-  dismiss(client: object): void {
+  #dismiss(client: object): void {
     const blocked = this.#blocked.get(client);
     if (blocked === undefined) this.retrying.dismiss(client);
     else this.#end(blocked, 'dismissed');
@@ -108,13 +107,15 @@ export class BlockedClients {
     return this.#blocked.has(client) || this.retrying.isWaiting(client);
   }
 
-  /** Checks the permissions of a blocked client again, after its user has changed. */
-  review(client: object): void {
-    this.#blocked.get(client)?.request.review();
+  interrupt(client: object, why: Interruption): void {
+    if (why === 'deadline') this.unblock(client, false);
+    else if (why === 'hang-up' || why === 'closing') this.#dismiss(client);
+    else if (why === 'closed') this.#forget(client);
+    else if (why === 'user-changed') this.#blocked.get(client)?.request.review();
   }
 
   /** Drops a client that has disconnected. An element already popped for it is lost, as in Redis. */
-  forget(client: object): void {
+  #forget(client: object): void {
     const blocked = this.#blocked.get(client);
     if (blocked === undefined) return this.retrying.forget(client);
     this.#leave(blocked, undefined);
@@ -152,8 +153,7 @@ export class BlockedClients {
     this.#leave(blocked, ending === 'timeout' && !blocked.request.hasBlocked ? 'answered' : ending);
   }
 
-  #leave({ request, stopClock }: Blocked, ending: Ending | undefined): void {
-    stopClock();
+  #leave({ request }: Blocked, ending: Ending | undefined): void {
     this.#blocked.delete(request.client);
     if (ending !== undefined) request.end(ending);
   }

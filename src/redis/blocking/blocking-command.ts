@@ -15,21 +15,19 @@ import { commandOf, type CommandSpec } from '../commands/registry.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import { type Request, requestOf } from '../protocol/request.ts';
 import { decodeReply } from '../protocol/scanner.ts';
-import type { Pausable } from '../session/client/client-pause.ts';
 import type { BlockedClients, WaitingRequest } from './blocked-clients.ts';
 import type { BlockedRequest, Ending, Finding } from './request.ts';
 import type { BlockingRule, Query } from './rule.ts';
 import type { Command, Wait } from './wait.ts';
+import { SuspendedCommand } from '../protocol/suspension/suspended-command.ts';
+import type { RetryingClient } from '../protocol/suspension/retry-queue.ts';
 
-export interface BlockingClient extends Pausable {
+export interface BlockingClient extends RetryingClient {
   database: number;
   /** The id of the current command for client-side caching, if any (`common/mark.ts`). */
   mark?: Mark | undefined;
   reply(reply: Reply): void;
   defer(blocks?: boolean): Ticket;
-  closeAfterReplies(): void;
-  /** Polls a client that is held back. Absent where there is no socket. */
-  hasHungUp?(): boolean;
   /**
    * Restarts the timing of the blocking command, so that time spent blocked is not counted. Absent where commands are
    * not timed.
@@ -85,20 +83,28 @@ export function block<C extends { readonly connection: BlockingClient }>(
   const command = { spec, args: args.map((arg) => Buffer.from(arg)) };
   const begin: Setup['begin'] = (sent, wait) =>
     inDatabase(connection, database, () => router.wait(client, sent, wait));
-  const request = new BlockingCommand(connection, command, { rule, timeoutMs, send, begin, denial });
+  const suspended = new SuspendedCommand(connection, (why) => {
+    blocked.interrupt(connection, why);
+    // An attempt is in flight. If it popped an element much later, the client might be gone and the element lost.
+    if (why === 'hang-up' && blocked.isWaiting(connection)) router.withdraw?.(client);
+  });
+  const request = new BlockingCommand(connection, command, {
+    rule,
+    timeoutMs,
+    send,
+    begin,
+    denial,
+    suspended,
+  });
   if (router.keepsWaiters?.() === false) blocked.retrying.begin(request);
   else blocked.begin(request);
-  if (!blocked.isWaiting(connection)) return true;
-  // Registered only after the wait has begun, because a connection that is already closing calls back at once.
-  connection.suspend((hasHungUp) => {
-    blocked.dismiss(connection);
-    // An attempt is in flight. If it popped an element much later, the client might be gone and the element lost.
-    if (hasHungUp && blocked.isWaiting(connection)) router.withdraw?.(client);
-  });
+  // The client blocks only after the wait has begun, because a connection that is already closing interrupts at once.
+  suspended.block();
   return true;
 }
 
 interface Setup {
+  readonly suspended: SuspendedCommand;
   readonly rule: BlockingRule;
   readonly timeoutMs: number;
   readonly send: Send;
@@ -109,6 +115,7 @@ interface Setup {
 
 class BlockingCommand implements WaitingRequest {
   readonly client: BlockingClient;
+  readonly suspended: SuspendedCommand;
   readonly keys: readonly Key[];
   readonly group: string | object;
   readonly endsWithKey: boolean;
@@ -137,10 +144,11 @@ class BlockingCommand implements WaitingRequest {
   constructor(
     client: BlockingClient,
     { spec, args }: Command,
-    { rule, timeoutMs, send, begin, denial }: Setup,
+    { rule, timeoutMs, send, begin, denial, suspended }: Setup,
   ) {
     this.#allKeys = keysIn(client.database, keysOf(spec, args));
     this.client = client;
+    this.suspended = suspended;
     this.keys = rule.keys?.(this.#allKeys) ?? this.#allKeys;
     // With `wakes: 'all'`, each client gets its own queue, so that every change wakes it and it waits for nobody.
     this.group = rule.wakes === 'all' ? this : (rule.queue?.(args) ?? spec.group);
@@ -252,7 +260,7 @@ class BlockingCommand implements WaitingRequest {
     if (ending === 'answered') this.#tell();
     else if (ending === 'dismissed') this.#ticket.answerRaw(EMPTY);
     else this.#ticket.answer(ending === 'timeout' ? NO_LIST : unblocked);
-    this.client.resume();
+    this.suspended.resume();
     if (ending === 'dismissed') this.client.closeAfterReplies();
   }
 

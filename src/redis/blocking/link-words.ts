@@ -21,6 +21,8 @@ export type Notice =
   | { readonly kind: 'probe'; readonly partition: Partition }
   /** The owner has dropped waiters of the gateway, or could not send a delivery. */
   | { readonly kind: 'dropped'; readonly partition: Partition }
+  /** A search index for which commands have waited is ready (Q10). */
+  | { readonly kind: 'indexed'; readonly partition: Partition }
   /** A delivery. `bytes` encodes a list of the waiter's id and its reply. `number` is 0 if the reply is not cached. */
   | {
       readonly kind: 'served';
@@ -46,7 +48,8 @@ export function decodeNotice(raw: Buffer): Notice | undefined {
   const [word, index, number, bytes] = isList(words) ? words : [];
   if (!Buffer.isBuffer(word) || typeof index !== 'number') return undefined;
   const kind = word.toString('latin1');
-  if (kind === 'probe' || kind === 'dropped') return { kind, partition: partition(index) };
+  if (kind === 'probe' || kind === 'dropped' || kind === 'indexed')
+    return { kind, partition: partition(index) };
   const isServed = kind === 'served' && typeof number === 'number' && Buffer.isBuffer(bytes);
   return isServed ? { kind, partition: partition(index), number, bytes } : undefined;
 }

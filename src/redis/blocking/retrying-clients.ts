@@ -27,7 +27,7 @@ import { KeyMap } from '../../common/util/key-map.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Clock } from '../../common/runner.ts';
 import { type BlockedRequest, type Ending, type Finding, type Group, PAUSE_MS } from './request.ts';
-import { afterTimeout } from './timeout.ts';
+import { afterTimeout } from '../../common/util/long-timer.ts';
 
 interface Waiter {
   readonly request: BlockedRequest;

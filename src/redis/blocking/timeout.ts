@@ -1,5 +1,4 @@
 /** The timeout of BLPOP and its relatives. */
-import type { Clock } from '../../common/runner.ts';
 import { Failure } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { longDoubleOf } from '../types/string/long-double.ts';
@@ -20,16 +19,4 @@ export function timeoutOf(word: Buffer = EMPTY): number | Failure {
   const ms = Math.ceil(seconds * 1_000);
   if (ms >= MS_MAX) return outOfRange;
   return ms < 0 ? negative : Math.abs(ms);
-}
-
-/** The longest delay of a Node timer, 24 days. With a longer one it fires at once. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
-
-/** Starts a timer of any length. Returns a function that cancels it. */
-export function afterTimeout(clock: Pick<Clock, 'after'>, ms: number, then: () => void): () => void {
-  let cancel = clock.after(Math.min(ms, TIMER_MS_MAX), () => {
-    if (ms > TIMER_MS_MAX) cancel = afterTimeout(clock, ms - TIMER_MS_MAX, then);
-    else then();
-  });
-  return () => cancel();
 }

@@ -10,6 +10,7 @@ import { decodeReply } from '../protocol/scanner.ts';
 import { type Heard, migration, type Question, type Words } from './migration.ts';
 import { type MigrateOptions, migrateOptionsOf } from './options.ts';
 import { keptWords } from '../protocol/kept-words.ts';
+import { SuspendedCommand } from '../protocol/suspension/suspended-command.ts';
 
 /** A connection to the target of a MIGRATE. */
 export interface Target {
@@ -57,7 +58,6 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
   readonly #deps: MigrationsDeps;
   /** Each client's connection to a target, if it has one. */
   readonly #links = new Map<BlockingClient, Link>();
-  readonly #running = new Set<BlockingClient>();
 
   constructor(router: Pick<Router<C>, 'ask'>, deps: MigrationsDeps) {
     this.#router = router;
@@ -81,6 +81,7 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
     if (options instanceof Failure) return connection.reply(options);
     const steps = migration(options, { database, clusterId: this.#deps.clusterId() });
     const ticket = connection.defer();
+    const command = new SuspendedCommand(connection);
     const ask = (question: Question): void => {
       if (question.to !== 'owner') return this.#askTarget(connection, options, question, go);
       const answer = (reply: Reply): void => go({ replies: [reply] });
@@ -88,21 +89,20 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
       inDatabase(connection, database, () => this.#router.ask(client, spec, requestOf(question.args), own));
     };
     const go = (heard: Heard): void => {
-      if (!this.#running.has(connection)) return;
+      if (command.isClosed) return;
       const next = steps.next(heard);
       if (next.done !== true) return ask(next.value);
       ticket.answer(next.value);
-      this.#end(connection);
+      this.#closeLater(connection);
+      command.resume();
     };
     this.#links.get(connection)?.cancelClosing?.();
-    this.#running.add(connection);
     go({ replies: [] });
-    if (this.#running.has(connection)) connection.suspend();
+    command.suspend();
   }
 
-  /** Abandons the migration of a client that has disconnected. */
+  /** Closes the connection to the target of a client that has disconnected. */
   forget(connection: BlockingClient): void {
-    this.#running.delete(connection);
     this.#close(connection);
   }
 
@@ -119,7 +119,7 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
     link.target.ask(commands, options.timeoutMs, (heard) => {
       // The target may have closed a cached connection while it was idle, so retry the handshake on a new one.
       const wasStale = heard.failure !== undefined && to === 'opening' && link === old;
-      if (!wasStale || !this.#running.has(connection)) return hear(heard);
+      if (!wasStale || this.#links.get(connection) !== link) return hear(heard);
       this.#open(connection, name, options).target.ask(commands, options.timeoutMs, hear);
     });
   }
@@ -131,12 +131,10 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
     return link;
   }
 
-  #end(connection: BlockingClient): void {
-    this.#running.delete(connection);
+  #closeLater(connection: BlockingClient): void {
     const link = this.#links.get(connection);
     if (link !== undefined)
       link.cancelClosing = this.#deps.clock.after(KEPT_MS, () => this.#close(connection));
-    connection.resume();
   }
 
   #close(connection: BlockingClient): void {

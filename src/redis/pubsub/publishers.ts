@@ -11,10 +11,14 @@ import { Deque } from '../../common/util/deque.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import type { Message } from './channels.ts';
-import type { Pausable } from '../session/client/client-pause.ts';
 import type { PubSub } from './pubsub.ts';
+import {
+  suspend,
+  type Suspendable,
+  type SuspendedCommand,
+} from '../protocol/suspension/suspended-command.ts';
 
-export interface Publisher extends Pausable {
+export interface Publisher extends Suspendable {
   /** How many of the client's answers are still to come. */
   readonly pending: number;
   subscriptions: number;
@@ -44,7 +48,8 @@ interface Line {
   readonly waiting: Deque<Publication>;
   /** The number of publications that are waiting or in flight. */
   open: number;
-  isSuspended: boolean;
+  /** The command that waits behind the publications. */
+  next: SuspendedCommand | undefined;
   isClosed: boolean;
 }
 
@@ -68,9 +73,9 @@ export class Publishers {
   holds(client: Publisher, isBehind: boolean): boolean {
     const line = isBehind ? this.#lines.get(client) : undefined;
     if (line === undefined && !this.#pubsub.isStarting) return false;
-    client.suspend();
-    if (line === undefined) this.#pubsub.whenStarted(() => client.resume());
-    else line.isSuspended = true;
+    const command = suspend(client);
+    if (line === undefined) this.#pubsub.whenStarted(() => command.resume());
+    else line.next = command;
     return true;
   }
 
@@ -144,7 +149,7 @@ export class Publishers {
   }
 
   #begin(client: Publisher): Line {
-    const line: Line = { waiting: new Deque(), open: 0, isSuspended: false, isClosed: false };
+    const line: Line = { waiting: new Deque(), open: 0, next: undefined, isClosed: false };
     this.#lines.set(client, line);
     client.onAnswered = () => this.#send(client, line);
     return line;
@@ -169,6 +174,6 @@ export class Publishers {
     if (line.open > 0) return;
     this.#lines.delete(client);
     client.onAnswered = undefined;
-    if (line.isSuspended) client.resume();
+    line.next?.resume();
   }
 }

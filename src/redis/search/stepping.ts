@@ -1,6 +1,6 @@
 /**
  * Runs a client's search command as a series of short requests (steps, see `steps.ts`) to the slave that owns the data.
- * The client's later commands are held back meanwhile, so that they cannot overtake the search, and the search can
+ * The client's later commands wait meanwhile, so that they cannot overtake the search, and the search can
  * safely restart after a failover.
  */
 import { withoutPromise } from '../../common/fault.ts';
@@ -11,10 +11,11 @@ import type { CommandSpec } from '../commands/registry.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import { requestOf } from '../protocol/request.ts';
 import { decodeReply } from '../protocol/scanner.ts';
-import { type Interim, interimIn, isStepped, withStep } from './steps.ts';
+import { type Interim, interimIn, isStepped, QUEUED, withStep } from './steps.ts';
 import { keptWords } from '../protocol/kept-words.ts';
-import { givesUp, notReady, POLL_MS } from './build-wait.ts';
 import { SIGN } from '../protocol/sign.ts';
+import { SuspendedCommand } from '../protocol/suspension/suspended-command.ts';
+import type { Retry, RetryQueue } from '../protocol/suspension/retry-queue.ts';
 
 /** Replaces an error that claims that nothing was done, when FT.DROPINDEX DD has already deleted a batch. */
 function cutShort(reply: Reply): Reply {
@@ -25,9 +26,16 @@ function cutShort(reply: Reply): Reply {
 
 const hasWritten = ({ kind }: CommandSpec, progress: string): boolean => kind === 'write' && progress !== '';
 
-interface SteppingDeps {
+/** The longest pause between two steps, which is how late a search may notice a failover. */
+const BACKOFF_MS_MAX = 1_000;
+
+interface SteppingDeps<C> {
   readonly clock: Clock;
   readonly random: () => number;
+  readonly indexWaiters: RetryQueue;
+  /** Whether CLIENT PAUSE is in force. */
+  isPaused(): boolean;
+  denialOf(client: C, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined;
 }
 
 interface Running<C> {
@@ -36,20 +44,19 @@ interface Running<C> {
   readonly args: readonly Buffer[];
   readonly token: string;
   readonly ticket: Ticket;
+  readonly suspended: SuspendedCommand;
   /** When the command arrived, or last made progress. */
   workedAt: number;
+  /** The error, once the client's user has lost the right to run the command. */
+  denial: Failure | undefined;
 }
 
 export class Stepping<C extends { readonly connection: BlockingClient; readonly isServer: boolean }> {
   readonly #router: Pick<Router<C>, 'ask'>;
-  readonly #deps: SteppingDeps;
-  /** Whether CLIENT PAUSE is in force. */
-  readonly #isPaused: () => boolean;
-  readonly #clients = new Set<BlockingClient>();
+  readonly #deps: SteppingDeps<C>;
   #commands = 0;
 
-  constructor(router: Pick<Router<C>, 'ask'>, deps: SteppingDeps, isPaused: () => boolean) {
-    this.#isPaused = isPaused;
+  constructor(router: Pick<Router<C>, 'ask'>, deps: SteppingDeps<C>) {
     this.#router = router;
     this.#deps = deps;
   }
@@ -58,59 +65,73 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
    * Starts a command that runs in steps. Returns false for any other command, and for a command forwarded by a gateway,
    * which is already a single step.
    */
-  takes(client: C, spec: CommandSpec, words: readonly Buffer[]): boolean {
+  takes(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
     if (!isStepped(spec) || client.isServer) return false;
-    const { connection } = client;
-    const { clock, random } = this.#deps;
-    const token = `${Math.floor(random() * 2 ** 53)}_${(this.#commands += 1)}`;
-    this.#clients.add(connection);
-    this.#send(
-      { client, spec, args: keptWords(words), token, ticket: connection.defer(), workedAt: clock.now() },
-      '',
-    );
-    if (this.#clients.has(connection)) connection.suspend();
+    this.#begin(client, spec, keptWords(args));
     return true;
   }
 
-  /**
-   * Stops sending steps for a disconnected client. The slave drops the paused query once it has been idle for a while.
-   */
-  forget(connection: BlockingClient): void {
-    this.#clients.delete(connection);
+  #begin(client: C, spec: CommandSpec, args: readonly Buffer[]): void {
+    const { clock, random } = this.#deps;
+    const token = `${Math.floor(random() * 2 ** 53)}_${(this.#commands += 1)}`;
+    const ticket = client.connection.defer();
+    const suspended = new SuspendedCommand(client.connection, (why) => {
+      if (why === 'user-changed') running.denial = this.#deps.denialOf(client, spec, args);
+    });
+    const running: Running<C> = {
+      client,
+      spec,
+      args,
+      token,
+      ticket,
+      suspended,
+      workedAt: clock.now(),
+      denial: undefined,
+    };
+    this.#send(running, '');
+    suspended.suspend();
   }
 
+  /** A disconnected client's command takes no more steps. The slave drops its query once that has been idle for a while. */
   #send(running: Running<C>, progress: string): void {
-    const { client, spec, args, token, ticket } = running;
-    if (!this.#clients.has(client.connection)) return;
-    if (spec.kind === 'write' && this.#isPaused()) {
+    const { client, spec, args, token, ticket, suspended } = running;
+    if (suspended.isClosed) return;
+    if (spec.kind === 'write' && this.#deps.isPaused()) {
       running.workedAt = this.#deps.clock.now();
       return this.#goOn(running, { kind: 'wait', progress });
     }
     const answer = (reply: Reply): void => {
       const interim = interimIn(reply);
-      if (interim === undefined)
-        this.#end(running, () => ticket.answer(hasWritten(spec, progress) ? cutShort(reply) : reply));
+      if (interim === undefined) end(running, progress, reply);
       else this.#goOn(running, interim);
     };
-    const answerRaw = (raw: Buffer): void =>
-      raw[0] === SIGN.simple || hasWritten(spec, progress)
-        ? answer(decodeReply(raw))
-        : this.#end(running, () => ticket.answerRaw(raw));
+    const answerRaw = (raw: Buffer): void => {
+      if (raw[0] === SIGN.simple || hasWritten(spec, progress)) return answer(decodeReply(raw));
+      ticket.answerRaw(raw);
+      suspended.resume();
+    };
     this.#router.ask(client, spec, requestOf(withStep(args, { token, progress })), { answer, answerRaw });
   }
 
   #goOn(running: Running<C>, { kind, progress }: Interim): void {
-    const { clock } = this.#deps;
+    const { clock, indexWaiters } = this.#deps;
     if (kind === 'work') running.workedAt = clock.now();
-    if (givesUp(running.client.connection, clock.now() - running.workedAt))
-      this.#end(running, () =>
-        running.ticket.answer(hasWritten(running.spec, progress) ? cutShort(notReady) : notReady),
-      );
-    else clock.after(kind === 'wait' ? POLL_MS : 0, () => this.#send(running, progress));
+    const retry: Retry = {
+      client: running.client.connection,
+      since: running.workedAt,
+      // With a backoff, newer queries would take each free place in the job table.
+      backoffMsMax: progress === QUEUED ? 0 : BACKOFF_MS_MAX,
+      // FT.DROPINDEX DD is not left half done.
+      denial: () => (hasWritten(running.spec, progress) ? undefined : running.denial),
+    };
+    const next = (error: Failure | undefined): void =>
+      error === undefined ? this.#send(running, progress) : end(running, progress, error);
+    if (kind === 'wait') indexWaiters.add(retry, next);
+    else clock.after(0, () => next(indexWaiters.errorOf(retry)));
   }
+}
 
-  #end({ client: { connection } }: Running<C>, answer: () => void): void {
-    answer();
-    if (this.#clients.delete(connection)) connection.resume();
-  }
+function end({ spec, ticket, suspended }: Running<unknown>, progress: string, reply: Reply): void {
+  ticket.answer(hasWritten(spec, progress) ? cutShort(reply) : reply);
+  suspended.resume();
 }

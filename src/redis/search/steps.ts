@@ -31,6 +31,12 @@ export interface Interim {
   readonly progress: string;
 }
 
+/**
+ * The `progress` value of a long query that found the job table full. The query gets no further slice until there is
+ * room.
+ */
+export const QUEUED = 'queued';
+
 const STEP = /^\0step (\w+) ([\w-]*)$/;
 const STEP_BYTES_MAX = 128;
 const INTERIM = /^STEP (work|again|wait) ([\w-]*)$/;

@@ -28,6 +28,8 @@ import { Sentinel, type SentinelOptions } from './sentinel.ts';
 import { sentinelInfo } from './sentinel-info.ts';
 import type { Topology } from './topology.ts';
 import { DatasetState } from '../session/dataset-state.ts';
+import { suspendUntilReply } from '../protocol/suspension/suspended-command.ts';
+import { WaitQueue } from '../protocol/suspension/wait-queue.ts';
 
 /** How long a query waits for a master: longer than a failover takes, even if the leader has died with the master. */
 export const FAILOVER_WAIT_MS = 2_000;
@@ -98,7 +100,7 @@ export class SentinelHandler {
   readonly #aclGuard: AclGuard;
   readonly #connections = new Set<Connection>();
   /** The connections whose query waits for the end of a failover. */
-  readonly #waiting = new Set<Connection>();
+  readonly #waiting = new WaitQueue();
   #verdict: Verdict = 'wait';
   #cancelWait: (() => void) | undefined;
   /** The master has been in doubt for `FAILOVER_WAIT_MS`. */
@@ -144,8 +146,7 @@ export class SentinelHandler {
     const before = this.#verdict;
     this.#verdict = this.#verdictOn(this.#sentinel.refresh());
     if (this.#verdict === before) return;
-    for (const connection of this.#waiting) connection.resume();
-    this.#waiting.clear();
+    this.#waiting.wakeAll();
     if (this.#verdict !== 'hang-up') return;
     for (const connection of this.#connections) if (connection.subscriptions > 0) this.#hangUp(connection);
   }
@@ -184,7 +185,7 @@ export class SentinelHandler {
   closed(connection: Connection): void {
     this.#subscribers.forget(connection);
     this.#aclGuard.forget(connection);
-    this.#waiting.delete(connection);
+    connection.suspended?.interrupt('closed');
     this.#connections.delete(connection);
   }
 
@@ -218,9 +219,8 @@ export class SentinelHandler {
     this.refresh();
     const verdict = this.#verdict;
     if (verdict === 'answer' || (verdict === 'wait' && !isQuestion)) return false;
-    connection.suspend();
-    if (verdict === 'wait') this.#waiting.add(connection);
-    else this.#hangUp(connection);
+    this.#waiting.add(connection);
+    if (verdict !== 'wait') this.#hangUp(connection);
     return true;
   }
 
@@ -233,12 +233,8 @@ export class SentinelHandler {
       connection.reply(failoverNeedsPassword);
       return true;
     }
-    const ticket = connection.defer();
-    connection.suspend();
-    failover(clientNameOf(connection), (reply) => {
-      ticket.answer(reply);
-      connection.resume();
-    });
+    const ticket = suspendUntilReply(connection, connection.defer());
+    failover(clientNameOf(connection), (reply) => ticket.answer(reply));
     return true;
   }
 

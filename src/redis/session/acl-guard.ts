@@ -19,13 +19,13 @@ import { Failure } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import { readOnlyDuring } from '../../common/move.ts';
 import { describe } from './client/client-line.ts';
-import type { Pausable } from './client/client-pause.ts';
 import type { Session, SessionDeps } from './session.ts';
 import type { Queued, Transaction } from './transactions/transaction.ts';
 import type { DatasetState } from './dataset-state.ts';
+import { suspend, type Suspendable } from '../protocol/suspension/suspended-command.ts';
 
 interface GuardedClient {
-  readonly connection: Session & Pausable;
+  readonly connection: Session & Suspendable;
   readonly transaction: Transaction;
 }
 
@@ -88,8 +88,8 @@ export class AclGuard {
     const waitMs = this.#accounts.brake.waitMsOf(hostIn(connection.remoteAddress), this.#clock.wall());
     if (waitMs === 0) return false;
     this.#braked.add(connection);
-    connection.suspend();
-    this.#clock.after(waitMs, () => connection.resume());
+    const command = suspend(connection);
+    this.#clock.after(waitMs, () => command.resume());
     return true;
   }
 

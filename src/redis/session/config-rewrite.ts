@@ -1,10 +1,11 @@
 /** CONFIG REWRITE on a server with a config file. The client waits until every server has rewritten its file. */
 import { EMPTY } from '../../common/util/empty.ts';
 import { isWord } from '../commands/parse/word.ts';
-import { deferring, type OtherClients } from './client/other-clients.ts';
+import type { OtherClients } from './client/other-clients.ts';
 import type { DispatcherConnection } from './role.ts';
 import type { Queued } from './transactions/transaction.ts';
 import { replyOfRewrite, type Rewrites } from './config/rewrites.ts';
+import { suspendUntilReply } from '../protocol/suspension/suspended-command.ts';
 
 /** Runs and answers CONFIG REWRITE. Returns false for any other command, or if there is no file. */
 export function answerRewrite(
@@ -14,10 +15,10 @@ export function answerRewrite(
   others: OtherClients | undefined,
 ): boolean {
   if (spec.name !== 'config' || !isWord(args[1] ?? EMPTY, 'rewrite') || !rewrites.hasFile) return false;
-  const answer = deferring(connection);
+  const ticket = suspendUntilReply(connection, connection.defer());
   rewrites.rewrite((failure) => {
-    if (failure === undefined && others !== undefined) others.awaitRewrite(answer);
-    else answer(replyOfRewrite(failure));
+    if (failure === undefined && others !== undefined) others.awaitRewrite((reply) => ticket.answer(reply));
+    else ticket.answer(replyOfRewrite(failure));
   });
   return true;
 }

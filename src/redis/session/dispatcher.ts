@@ -66,6 +66,8 @@ import type { Queued } from './transactions/transaction.ts';
 import type { DatasetState } from './dataset-state.ts';
 import { Stepping } from '../search/stepping.ts';
 import { standingOf } from './client/standing.ts';
+import { RetryQueue } from '../protocol/suspension/retry-queue.ts';
+import { BUILD_DEADLINE } from '../search/build-wait.ts';
 
 export type { Client, DispatcherConnection, DispatcherOptions, Finish, RoleCommands } from './role.ts';
 
@@ -76,6 +78,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   readonly latencyMonitor = new LatencyMonitor();
   readonly figures = new CommandFigures();
   readonly pause: ClientPause;
+  /** The searches and transactions that wait for an index at the owner. */
+  readonly indexWaiters: RetryQueue;
   readonly pubsub: PubSub;
   readonly subscribers: Subscribers;
   readonly accounts: Accounts;
@@ -112,7 +116,14 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.scanBook = new ScanBook(1 + Math.floor(random() * 2 ** 31));
     this.#aclGuard = new AclGuard(accounts, dataset, clock, this);
     this.#migrations = options.migrating && new Migrations(role, { clock, ...options.migrating });
-    this.#stepping = new Stepping(role, options, () => this.pause.isOn);
+    this.indexWaiters = new RetryQueue(clock, BUILD_DEADLINE);
+    this.#stepping = new Stepping(role, {
+      clock,
+      random,
+      indexWaiters: this.indexWaiters,
+      isPaused: () => this.pause.isOn,
+      denialOf: (client, spec, args) => this.#aclGuard.denialOf(client, spec, args),
+    });
     this.#unknown = new UnknownCommands({
       role,
       server: this,
@@ -144,6 +155,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.#queueing = new Queueing(role, options, {
       others: this.#others,
       pause: this.pause,
+      indexWaiters: this.indexWaiters,
       subscribers: this.subscribers,
       answer: (client, spec, request) => this.#answer(client, spec, request),
       replyTo: (client, command) => asQueued(command.spec.name, this.#replyTo(client, command)),
@@ -202,6 +214,10 @@ export class Dispatcher<C extends Client> implements SessionDeps {
 
   get sentinel(): Sentinel | undefined {
     return this.#options.sentinel;
+  }
+
+  get clients(): Iterable<C> {
+    return this.#clients.values();
   }
 
   *sessions(): Iterable<Session> {
@@ -325,7 +341,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     connection.user = user;
     if (user?.line === before?.line) return;
     this.#aclGuard.reviewQueued(client);
-    this.blocked.review(connection);
+    connection.suspended?.interrupt('user-changed');
   }
 
   closed(connection: C['connection']): void {
@@ -334,13 +350,10 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.#monitorFeed.closed(connection);
     this.subscribers.publishers.closed(connection);
     this.subscribers.forget(connection);
-    this.blocked.forget(connection);
-    this.pause.forget(connection);
+    connection.suspended?.interrupt('closed');
     this.#others?.own.redirects.closed(connection);
-    this.#resting.forget(connection);
     this.#aclGuard.forget(connection);
     this.#migrations?.forget(connection);
-    this.#stepping.forget(connection);
     this.#clients.delete(connection.id);
     if (client !== undefined) this.#role.closed(client);
   }
@@ -399,7 +412,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   /** Holds the command back if it must wait. Returns whether it was held back. */
   #holds(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
     const { connection, transaction } = client;
-    if (awaitsEarlierCommands(client, { spec, args }, this.#options.clock)) return true;
+    if (awaitsEarlierCommands(client, { spec, args })) return true;
     if (this.pause.holds(connection, spec, args, transaction.queued) || this.#queueing.holds(client, spec))
       return true;
     return this.subscribers.holds(client, spec) || this.#others?.holds(client, { spec, args }) === true;

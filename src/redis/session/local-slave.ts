@@ -14,6 +14,7 @@ import type { Protocol } from '../protocol/writer.ts';
 import type { User } from '../users/rights.ts';
 import type { CommandFigures } from './info/command-figures.ts';
 import type { OwnerStep } from './transactions/transaction.ts';
+import type { Suspendable } from '../protocol/suspension/suspended-command.ts';
 
 /** A client connection as the slave sees it. Replies are sent in command order. */
 export interface Answering {
@@ -39,14 +40,12 @@ export interface Answering {
 }
 
 /** A connection that can be suspended while its keys are read from disk. */
-export interface ColdClient {
+export interface ColdClient extends Suspendable {
   readonly user?: User | undefined;
   readonly database: number;
   readonly isForReads?: boolean;
   readonly isFromServer?: boolean;
   readonly isClosing?: boolean;
-  suspend(): void;
-  resume(): void;
 }
 
 /** One client at the slave. Each command is answered or deferred during the call. */

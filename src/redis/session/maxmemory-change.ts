@@ -7,6 +7,7 @@ import { clientNameOf } from './client/client-line.ts';
 import type { DispatcherConnection } from './role.ts';
 import type { Queued } from './transactions/transaction.ts';
 import type { Settings } from './config/settings.ts';
+import { suspendUntilReply } from '../protocol/suspension/suspended-command.ts';
 
 /**
  * Sends a change of `maxmemory` or its policy to the leader; returns false for any other command. The client's later
@@ -25,12 +26,10 @@ export function passOnMaxmemoryChange(
     connection.reply(wanted);
     return true;
   }
-  const ticket = connection.defer();
-  connection.suspend();
+  const ticket = suspendUntilReply(connection, connection.defer());
   changeMaxmemory(wanted.change, clientNameOf(connection), (refusal) => {
     if (refusal === undefined) wanted.setOthers();
     ticket.answer(refusal === undefined ? OK : orderErrorOf(refusal));
-    connection.resume();
   });
   return true;
 }

@@ -14,7 +14,8 @@ import { commandOf } from '../commands/registry.ts';
 import type { Request } from '../protocol/request.ts';
 import { type Rest, takeInTurn } from '../scripting/rest.ts';
 import { isScript } from '../scripting/script-words.ts';
-import type { Pausable } from './client/client-pause.ts';
+import type { Suspendable } from '../protocol/suspension/suspended-command.ts';
+import { WaitQueue } from '../protocol/suspension/wait-queue.ts';
 
 /**
  * How many clients are released after a rest. The number doubles while they cause no new rest, so that quick scripts
@@ -25,10 +26,10 @@ export const PORTION = 32;
 export class RestingClients {
   readonly #rest: Rest;
   readonly #clock: Pick<Clock, 'after'>;
-  readonly #waiting = new Set<Pausable>();
-  readonly #backlog = new Set<Pausable>();
+  readonly #waiting = new WaitQueue();
+  readonly #backlog = new WaitQueue();
   /** The clients that were released last. They do not queue behind the backlog again. */
-  #due = new Set<Pausable>();
+  #due = new WeakSet();
   #portion = PORTION;
   #isTimerSet = false;
 
@@ -38,22 +39,14 @@ export class RestingClients {
   }
 
   /** Whether this command has to wait. If so, the client is held back. */
-  holds(client: Pausable, request: Request): boolean {
+  holds(client: Suspendable, request: Request): boolean {
     const isResting = this.#waiting.size > 0 || this.#rest.leftMs > 0;
     const isCrowded = this.#backlog.size > 0 || this.#waiting.size >= PORTION;
     if (isCrowded && !this.#due.has(client) && callsScript(request)) this.#backlog.add(client);
     else if (isResting) this.#waiting.add(client);
     else return false;
-    client.suspend();
     this.#resumeLater();
     return true;
-  }
-
-  /** Forgets a client that has closed its connection. */
-  forget(client: Pausable): void {
-    this.#waiting.delete(client);
-    this.#backlog.delete(client);
-    this.#due.delete(client);
   }
 
   #resumeLater(): void {
@@ -68,16 +61,18 @@ export class RestingClients {
   #resume(): void {
     const hasRested = this.#waiting.size > 0 || this.#rest.leftMs > 0;
     this.#portion = hasRested ? PORTION : Math.min(2 * this.#portion, this.#backlog.size);
-    this.#due = new Set(takeInTurn(this.#waiting));
+    const due = takeInTurn(new Set(this.#waiting.clients));
+    this.#due = new WeakSet(due);
+    for (const client of due) this.#waiting.wake(client);
     // Release at least one client from the backlog. Otherwise the clients in `#waiting` could fill every portion, and
     // starve it.
-    const end = Math.max(this.#portion, this.#due.size + 1);
-    for (const client of this.#backlog) {
-      if (this.#due.size >= end) break;
-      this.#backlog.delete(client);
+    let left = Math.max(1, this.#portion - due.length);
+    for (const client of this.#backlog.clients) {
       this.#due.add(client);
+      this.#backlog.wake(client);
+      left -= 1;
+      if (left === 0) break;
     }
-    for (const client of this.#due) client.resume();
     if (this.#backlog.size > 0) this.#resumeLater();
     else this.#portion = PORTION;
   }

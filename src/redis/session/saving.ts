@@ -4,12 +4,11 @@
  * Invariant: a dump starts only after the client's earlier commands are answered, so it includes their writes.
  */
 import { Failure, type Reply, Simple } from '../../common/reply.ts';
-import type { Clock } from '../../common/runner.ts';
 import { syntaxError } from '../commands/errors.ts';
 import { isWord } from '../commands/parse/word.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
-import type { Pausable } from './client/client-pause.ts';
 import type { InfoField } from './info/info.ts';
+import { type Suspendable, suspendUntilReply } from '../protocol/suspension/suspended-command.ts';
 
 /** Whether SHUTDOWN asks for a last dump. If undefined, the `save` setting decides. */
 export type LastDump = 'save' | 'nosave' | undefined;
@@ -27,16 +26,11 @@ export interface Saving {
   beforeShutdown(lastDump: LastDump, then: (isDone: boolean) => void): void;
 }
 
-type Asker = Pausable & { readonly pending: number };
-
 type DumpCommand = (
   args: readonly Buffer[],
   _: unknown,
   deps: { readonly saving?: Saving | undefined },
 ) => Reply;
-
-/** The polling interval while a client's earlier commands are pending, which lasts at most `--request-timeout`. */
-const LOOK_MS = 10;
 
 const notHere = (name: string): Failure =>
   new Failure(
@@ -61,26 +55,14 @@ const SCHEDULED: ReadonlyMap<string, Simple> = new Map([
 export const asQueued = (name: string, reply: Reply): Reply =>
   asksForDump(name) && reply instanceof Simple ? (SCHEDULED.get(reply.text) ?? reply) : reply;
 
-/** Holds the client back and returns true if it has commands without an answer. */
-export function awaitsAnswers(client: Asker, clock: Clock): boolean {
-  if (client.pending === 0) return false;
-  client.suspend();
-  clock.after(LOOK_MS, () => client.resume());
-  return true;
-}
-
 /** SAVE. It blocks only its own client. */
 export function save(
-  client: Asker & { reply(reply: Reply): void; defer(): Ticket },
+  client: Suspendable & { reply(reply: Reply): void; defer(): Ticket },
   saving: Saving | undefined,
 ): void {
   if (saving === undefined) return client.reply(notHere('save'));
-  const ticket = client.defer();
-  client.suspend();
-  saving.save((reply) => {
-    client.resume();
-    ticket.answer(reply);
-  });
+  const ticket = suspendUntilReply(client, client.defer());
+  saving.save((reply) => ticket.answer(reply));
 }
 
 /** `BGSAVE [SCHEDULE | CANCEL]`. SCHEDULE has no effect, because only another dump can block a BGSAVE here. */

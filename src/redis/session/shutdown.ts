@@ -5,20 +5,18 @@
  * Invariant: shutdown starts only after the client's earlier commands are answered. Its later commands never run.
  */
 import { Failure, type Reply } from '../../common/reply.ts';
-import type { Clock } from '../../common/runner.ts';
 import { syntaxError, textOf } from '../commands/errors.ts';
-import type { Pausable } from './client/client-pause.ts';
-import { awaitsAnswers, type Saving } from './saving.ts';
+import type { Saving } from './saving.ts';
 import type { Session } from './session.ts';
+import { awaitsReplies, suspend, type Suspendable } from '../protocol/suspension/suspended-command.ts';
 
-export interface StoppingClient extends Pausable, Pick<Session, 'user' | 'remoteAddress'> {
+export interface StoppingClient extends Suspendable, Pick<Session, 'user' | 'remoteAddress'> {
   /** How many of the client's commands have no answer yet. */
   readonly pending: number;
   reply(reply: Reply): void;
 }
 
 export interface Stoppable {
-  readonly clock: Clock;
   /** Stops the process, and logs `why`. Absent on servers that clients cannot shut down. */
   readonly shutDown?: ((why: string) => void) | undefined;
   /** Absent on servers that do not write dumps. */
@@ -40,19 +38,19 @@ const failed = new WeakSet<StoppingClient>();
 export function shutdown(
   client: StoppingClient,
   args: readonly Buffer[],
-  { clock, shutDown, saving }: Stoppable,
+  { shutDown, saving }: Stoppable,
 ): void {
   if (shutDown === undefined) return client.reply(notHere);
   const words = new Set(args.slice(1).map((word) => textOf(word).toLowerCase()));
   const refusal = refusalOf(words) ?? (failed.delete(client) ? unsaved : undefined);
   if (refusal !== undefined) return client.reply(refusal);
-  if (awaitsAnswers(client, clock)) return;
-  client.suspend();
+  if (awaitsReplies(client)) return;
+  const command = suspend(client);
   const stop = (isSaved: boolean): void => {
     if (isSaved || words.has('force'))
       return shutDown(`SHUTDOWN by ${client.user?.name ?? 'nobody'} at ${client.remoteAddress}`);
     failed.add(client);
-    client.resume();
+    command.resume();
   };
   if (saving === undefined) stop(true);
   else

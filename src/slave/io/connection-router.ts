@@ -11,6 +11,7 @@ import type { Input, Output } from '../../common/wire/in-place.ts';
 import type { Request, RespConnection, RespHandler } from '../../redis/protocol/io/server.ts';
 import type { ServersShare } from '../../redis/session/io/process-info.ts';
 import { isGreeting } from '../serving/commands/greeting.ts';
+import { WaitQueue } from '../../redis/protocol/suspension/wait-queue.ts';
 
 /** The dispatcher that serves a connection. `isNew` means that the connection has sent nothing yet. */
 interface RoutedClient {
@@ -26,7 +27,7 @@ export class ConnectionRouter implements RespHandler {
   /**
    * The clients whose commands are held back at startup, until `admit` is called. Undefined if clients need not wait.
    */
-  #early: Set<RespConnection> | undefined;
+  #early: WaitQueue | undefined;
   readonly #clients = new Map<RespConnection, RoutedClient>();
   #isDismissing = false;
   /** The totals of closed connections from other servers. */
@@ -45,12 +46,12 @@ export class ConnectionRouter implements RespHandler {
   }
 
   /** Holds back clients' commands until `admit` is called. */
-  suspend(): void {
-    this.#early = new Set();
+  suspendClients(): void {
+    this.#early = new WaitQueue();
   }
 
   admit(): void {
-    for (const connection of this.#early ?? []) connection.resume();
+    this.#early?.wakeAll();
     this.#early = undefined;
   }
 
@@ -86,10 +87,7 @@ export class ConnectionRouter implements RespHandler {
     if (client === undefined) return;
     if (client.isNew) client.isServer = isGreeting(requests[0]?.args);
     client.isNew = false;
-    if (this.#early !== undefined && !client.isServer) {
-      this.#early.add(connection);
-      return connection.suspend();
-    }
+    if (this.#early !== undefined && !client.isServer) return this.#early.add(connection);
     if (!client.isServer || client.dispatcher === this.#slave)
       return client.dispatcher.commands(connection, requests);
     client.dispatcher.closed(connection);
@@ -114,7 +112,6 @@ export class ConnectionRouter implements RespHandler {
     const client = this.#clients.get(connection);
     if (client?.isServer === true) addConnection(this.#ofClosed, connection);
     this.#clients.delete(connection);
-    this.#early?.delete(connection);
     client?.dispatcher.closed(connection);
   }
 

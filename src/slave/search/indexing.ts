@@ -63,7 +63,22 @@ export function isIndexingDue(state: State): boolean {
 export function indexSome(state: State): void {
   state.search?.forgetIdle();
   const replica = indexedReplicaOf(state);
-  if (replica === undefined) return;
+  if (replica !== undefined) indexReplica(state, replica);
+  endWaits(state);
+}
+
+/** Reports that an index is no longer worth waiting for, because it is ready or will not become so here (Q10). */
+function endWaits(state: State): void {
+  const awaited = state.search?.awaited;
+  if (awaited === undefined) return;
+  const { size } = awaited;
+  for (const index of awaited)
+    if (index.isCurrent || index.isDropped || index.unloaded !== undefined || !isIndexingDue(state))
+      awaited.delete(index);
+  if (awaited.size < size) state.onIndexed?.();
+}
+
+function indexReplica(state: State, replica: Replica): void {
   if (isIndexingDue(state)) {
     const search = searchStateOf(state);
     unlessBroken(state.host, replica.table, () =>

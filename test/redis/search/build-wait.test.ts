@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import { OneRedis } from '../../simulation/one-redis.ts';
 import { documents, SearchingSlave } from '../../slave/search/searching-slave.ts';
 import { sha1 } from '../../../src/redis/lua/sha1.ts';
+import { usersFrom } from '../../../src/redis/users/users.ts';
 
 const create = (name: string): string => `FT.CREATE ${name} PREFIX 1 d: SCHEMA n NUMERIC`;
 const count = (name: string): string => `FT.SEARCH ${name} * LIMIT 0 0`;
@@ -157,6 +158,53 @@ describe('a transaction that searches an index during its build', () => {
       [2, [50]],
     ]);
   });
+});
+
+describe('a command that has waited long for a build', () => {
+  for (const lines of [[count('i')], ['MULTI', count('i'), 'EXEC']])
+    it(`is woken by the owner at every machine, in ${lines.join(', ')}`, () => {
+      const redis = new OneRedis();
+      const [owner] = redis.members;
+      redis.clientAt(owner).say(...documents(3), create('i'), count('i'));
+      const { indexes } = owner.state.replicas[0].table.search;
+      const { contents } = indexes.byName.get('i');
+      const { onIndexed } = owner.state;
+      // A build that ends when the test says so.
+      contents.isFilled = false;
+      owner.state.onIndexed = undefined;
+      const clients = redis.members.map((slave) => redis.clientAt(slave));
+      for (const client of clients) client.send(...lines);
+      redis.wait(15_000);
+      contents.isFilled = true;
+      onIndexed();
+      redis.wait(10);
+      for (const { heard } of clients) expect([heard.at(-1)].flat(2)).to.deep.equal([3]);
+    });
+
+  it('is reported once, when the build has ended', () => {
+    const slave = new SearchingSlave();
+    slave.write(...documents(200), create('i'));
+    const reports = [];
+    slave.state.onIndexed = () => reports.push(slave.indexNamed('i').isCurrent);
+    slave.say(count('i'));
+    slave.turn();
+    expect(reports).to.deep.equal([true]);
+  });
+
+  for (const [rules, reply] of [
+    ['-ft.search', /^-NOPERM/],
+    ['-get', /:200$/],
+  ] as const)
+    it(`follows a change of its user to ${rules}`, () => {
+      const slave = new SearchingSlave();
+      slave.write(...documents(200), create('i'));
+      const client = slave.client();
+      client.say(count('i'));
+      const { dispatcher } = slave.slave.commands;
+      dispatcher.accounts.assume(usersFrom([`user default on nopass ~* +@all ${rules}`]));
+      dispatcher.usersChanged();
+      expect(slave.hear(client, 1)[0]).to.match(reply);
+    });
 });
 
 describe('a script that searches an index during its build', () => {

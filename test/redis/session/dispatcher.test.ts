@@ -189,7 +189,6 @@ describe('the dispatcher', () => {
       let ticket: Ticket | undefined;
       role.onKeys = ({ connection }) => void (ticket = connection.defer());
       client.say('SET a 1', 'SHUTDOWN nosave NOW', 'PING');
-      clock.ring();
       expect([client.heard(), reasons]).to.deep.equal([[], []]);
       ticket?.answer(OK);
       clock.ring();

@@ -111,6 +111,7 @@ export class DispatcherClient {
   /** What it has heard since the last time. What was held back, and may go on, is handed over first. */
   heard(): readonly string[] {
     this.connection.onAnswered?.();
+    if (this.connection.pending === 0) this.connection.suspended?.interrupt('drained');
     if (!this.#isSuspended && this.#batch.length > 0) this.#give();
     const isOwed = ({ text }: { text: string | undefined }): boolean => text === undefined;
     const first = this.#answers.findIndex(isOwed);

@@ -5,14 +5,14 @@
  *     the value is read ─► no room: it is dropped, and the command is held back ─► room ─► it is read again
  */
 import { type Admission, type Applicant, LARGE_COMMAND_BYTES } from '../admission.ts';
+import type { Suspendable } from '../suspension/suspended-command.ts';
+import { WaitQueue } from '../suspension/wait-queue.ts';
 
 const LOOK_MS = 20;
 
-export interface Reader {
+export interface Reader extends Suspendable {
   readonly unreadBytes: number;
   readonly isClosing: boolean;
-  suspend(): void;
-  resume(): void;
 }
 
 interface Claim {
@@ -29,6 +29,7 @@ interface Claim {
 export class LargeReplies {
   readonly #admission: Admission;
   readonly #claims = new Map<Reader, Claim>();
+  readonly #waiting = new WaitQueue();
   #look: NodeJS.Timeout | undefined;
 
   constructor(admission: Admission) {
@@ -39,7 +40,7 @@ export class LargeReplies {
   holds(reader: Reader, bytes: number): boolean {
     const claim = this.#claims.get(reader) ?? this.#claim(reader, bytes);
     if (claim.stage === 'called') claim.stage = 'reading';
-    if (claim.stage === 'waiting') reader.suspend();
+    if (claim.stage === 'waiting') this.#waiting.add(reader);
     this.#look ??= setInterval(() => this.#onLook(), LOOK_MS).unref();
     return claim.stage === 'waiting';
   }
@@ -47,7 +48,7 @@ export class LargeReplies {
   #claim(reader: Reader, bytes: number): Claim {
     const applicant = (): void => {
       claim.stage = 'called';
-      reader.resume();
+      this.#waiting.wake(reader);
     };
     const isAdmitted = this.#admission.ask(applicant, bytes, performance.now());
     const claim: Claim = { applicant, stage: isAdmitted ? 'reading' : 'waiting', looksLeft: 2 };

@@ -48,7 +48,9 @@ export function awaitsScan(call: Call, name: string, progress: string): boolean 
   const target = progress === '' ? undefined : indexByNameOrAlias(call, name);
   if (target?.index === undefined) return false;
   const { unloaded, contents } = target.index;
-  return unloaded === undefined && !contents.isFilled && progress === waitingFor(target);
+  const isAwaited = unloaded === undefined && !contents.isFilled && progress === waitingFor(target);
+  if (isAwaited) call.host.state.awaited.add(target.index);
+  return isAwaited;
 }
 
 /**
@@ -66,7 +68,9 @@ export function momentOf(call: Call, target: Target): Moment | Simple {
   if (!catchUp(call, indexes, index)) {
     if (index.isDropped) return momentOf(call, target);
     if (step === undefined) throw TOO_SLOW;
-    return index.contents.isFilled ? again() : interimReply('wait', step.progress);
+    if (index.contents.isFilled) return again();
+    host.state.awaited.add(index);
+    return interimReply('wait', step.progress);
   }
   const moment = new Moment(index.contents, writeSet, keys.changed);
   return step !== undefined && host.isTentative(writeSet) ? again() : moment;
@@ -83,7 +87,9 @@ export function isBuilding(question: Call): boolean {
   const index = awaitedIndexOf(call, target);
   const indexes = call.host.indexesFor(call.writeSet);
   if (index === undefined || indexes === undefined) return true;
-  return index.unloaded === undefined && !catchUpBriefly(call.host, indexes, index);
+  if (index.unloaded !== undefined || catchUpBriefly(call.host, indexes, index)) return false;
+  call.host.state.awaited.add(index);
+  return true;
 }
 
 function catchUp({ host, step, writeSet }: Call, indexes: Indexes, index: SearchIndex): boolean {

@@ -8,7 +8,7 @@ import type { Reply } from '../../../common/reply.ts';
 import { below } from '../../../common/util/prng.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
 import { searchError } from '../errors.ts';
-import { interimReply } from '../steps.ts';
+import { interimReply, QUEUED } from '../steps.ts';
 import { advance } from '../work.ts';
 import type { Call } from './call.ts';
 import type { Job } from './jobs.ts';
@@ -24,12 +24,6 @@ const SHARE_MS_MIN = 1;
 
 /** The time limit of a query without TIMEOUT. While a query runs, its snapshot keeps the store from reusing space. */
 export const QUERY_MS_MAX = 300_000;
-
-/**
- * The `progress` value of a long query that found the job table full. The query gets no further slice until there is
- * room.
- */
-export const QUEUED = 'queued';
 
 /** A timeout is an error here. RediSearch by default returns a partial result, which looks like a complete one. */
 const TIMED_OUT = searchError('Timeout limit was reached');

@@ -7,6 +7,7 @@ import { Cursors } from './cursors.ts';
 import { Jobs } from './jobs.ts';
 import { ScriptCredit } from './script-credit.ts';
 import { TemporaryIndexes } from './temporary-indexes.ts';
+import type { SearchIndex } from '../index/search-index.ts';
 
 const SHARE = 'queries and cursors share a quarter of the memory, and at most 1 GiB';
 const TOO_MUCH = new Refusal(fault('LIMIT', `${SHARE}: this query needs more`));
@@ -30,6 +31,8 @@ export class SearchState {
   readonly cursors: Cursors;
   /** The names of the indexes whose creation at this slave is not committed yet. */
   readonly created = new Set<string>();
+  /** The indexes for which commands were told to wait. */
+  readonly awaited = new Set<SearchIndex>();
   readonly clock: () => number;
   readonly #sliceSteps: number;
 

@@ -14,16 +14,8 @@ import type { CommandSpec } from '../../commands/registry.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import { hasNoWrites, type KnownScripts } from '../../scripting/read-only.ts';
 import { isScript } from '../../scripting/script-words.ts';
-
-/** A connection that can be held back. */
-export interface Pausable {
-  /**
-   * Holds back the current command and all later ones until `resume`. A blocking command passes `dismiss`, which is
-   * called if the client hangs up or is closed meanwhile.
-   */
-  suspend(dismiss?: (hasHungUp: boolean) => void): void;
-  resume(): void;
-}
+import type { Suspendable } from '../../protocol/suspension/suspended-command.ts';
+import { WaitQueue } from '../../protocol/suspension/wait-queue.ts';
 
 interface ClientPauseDeps {
   /** A monotonic clock, in ms. */
@@ -48,7 +40,7 @@ export class ClientPause {
   onChange: (isOn: boolean) => void = () => undefined;
   readonly #deps: ClientPauseDeps;
   readonly #scripts: KnownScripts;
-  readonly #waiting = new Set<Pausable>();
+  readonly #waiting = new WaitQueue();
   #until = 0;
   #isForAll = false;
 
@@ -73,17 +65,21 @@ export class ClientPause {
   }
 
   /** The clients that are held back. */
-  get waiting(): ReadonlySet<object> {
+  get waiting(): Pick<WaitQueue, 'size' | 'has'> {
     return this.#waiting;
   }
 
   /** Whether this command has to wait. If so, its client is held back. `queued`: the client's transaction. */
-  holds(client: Pausable, spec: CommandSpec, args: readonly Buffer[], queued: readonly Command[]): boolean {
+  holds(
+    client: Suspendable,
+    spec: CommandSpec,
+    args: readonly Buffer[],
+    queued: readonly Command[],
+  ): boolean {
     if (this.#until === 0) return false;
     const commands = spec.name === 'exec' ? queued : [{ spec, args }];
     const mustWait = this.#isForAll ? !leadsToUnpause(spec, args) : this.concerns(commands);
     if (!mustWait) return false;
-    client.suspend();
     this.#waiting.add(client);
     return true;
   }
@@ -94,7 +90,7 @@ export class ClientPause {
   }
 
   /** Like `holds`, for the command inside `PIAZZA ONCE` or a similar wrapper. */
-  holdsCarried(client: Pausable, args: readonly Buffer[]): boolean {
+  holdsCarried(client: Suspendable, args: readonly Buffer[]): boolean {
     if (this.#until === 0) return false;
     const carried = commandIn(args);
     const checked = checkCommand(carried);
@@ -140,15 +136,8 @@ export class ClientPause {
     this.#until = 0;
     this.#isForAll = false;
     this.onChange(false);
-    const waiting = [...this.#waiting];
-    this.#waiting.clear();
-    for (const client of waiting) client.resume();
+    this.#waiting.wakeAll();
     return OK;
-  }
-
-  /** Forgets a client that has closed its connection. */
-  forget(client: Pausable): void {
-    this.#waiting.delete(client);
   }
 }
 

@@ -26,6 +26,7 @@ import {
   unanswered,
 } from './client-questions.ts';
 import { type OwnClientsDeps, OwnClients, wordsOf } from './own-clients.ts';
+import { suspend, suspendUntilReply } from '../../protocol/suspension/suspended-command.ts';
 
 /**
  * The maximum number of cross-machine CLIENT commands in a transaction; more abort it. Each queries every machine, and
@@ -76,10 +77,10 @@ export class OtherClients {
   takes(connection: DispatcherConnection, command: Queued, here: () => Reply): boolean {
     const needed = reportNeededBy(command);
     if (needed !== undefined) {
-      const answer = deferring(connection);
+      const ticket = suspendUntilReply(connection, connection.defer());
       this.own.reports.refresh(needed === 'details', () => {
         const reply = here();
-        this.#spreadReset(command, () => answer(reply));
+        this.#spreadReset(command, () => ticket.answer(reply));
       });
       return true;
     }
@@ -88,8 +89,8 @@ export class OtherClients {
     const own = here();
     if (isFinal(spread, own)) connection.reply(own);
     else {
-      const answer = deferring(connection);
-      this.#ask(command, spread, (outcome) => answer(spread.merged(own, outcome)));
+      const ticket = suspendUntilReply(connection, connection.defer());
+      this.#ask(command, spread, (outcome) => ticket.answer(spread.merged(own, outcome)));
     }
     return true;
   }
@@ -166,10 +167,7 @@ export class OtherClients {
     }
     if (hasInfo) receipt.expect();
     if (hasInfo) this.own.reports.refresh(needed.includes('details'), settle);
-    if (receipt.isDone) return false;
-    connection.suspend();
-    receipt.whenDone(() => this.#resume(connection, undefined));
-    return true;
+    return this.#awaits(connection, receipt, () => undefined);
   }
 
   /**
@@ -191,10 +189,7 @@ export class OtherClients {
       if (silent.length > 0) refusal = new Failure(`ERR that client was not found: ${unanswered(silent)}`);
       receipt.settle(0);
     });
-    if (receipt.isDone) return false;
-    connection.suspend();
-    receipt.whenDone(() => this.#resume(connection, refusal));
-    return true;
+    return this.#awaits(connection, receipt, () => refusal);
   }
 
   /** Finds the machine of the client to which `CLIENT TRACKING` redirects. */
@@ -211,18 +206,14 @@ export class OtherClients {
     this.#machines.ask({ ...question, isConclusive: isFound, onAnswer }, then);
   }
 
-  #resume(connection: DispatcherConnection, refusal: Failure | undefined): void {
-    this.#prepared.set(connection, refusal);
-    connection.resume();
+  /** Suspends the command, and returns true, unless the other machines have replied already. */
+  #awaits(connection: DispatcherConnection, receipt: Receipt, refusalOf: () => Failure | undefined): boolean {
+    if (receipt.isDone) return false;
+    const command = suspend(connection);
+    receipt.whenDone(() => {
+      this.#prepared.set(connection, refusalOf());
+      command.resume();
+    });
+    return true;
   }
-}
-
-/** Defers the command, and returns a function that answers it. The client's later commands wait until then. */
-export function deferring(connection: DispatcherConnection): (reply: Reply) => void {
-  const ticket = connection.defer();
-  connection.suspend();
-  return (reply) => {
-    ticket.answer(reply);
-    connection.resume();
-  };
 }

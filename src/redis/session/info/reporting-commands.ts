@@ -1,10 +1,10 @@
 /** Classifies the commands that show or reset server statistics and logs, such as INFO, LATENCY and SLOWLOG. */
-import type { Clock } from '../../../common/runner.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import type { Client } from '../role.ts';
-import { asksForDump, awaitsAnswers } from '../saving.ts';
+import { asksForDump } from '../saving.ts';
 import type { Queued } from '../transactions/transaction.ts';
+import { awaitsReplies } from '../../protocol/suspension/suspended-command.ts';
 
 const isSubcommand = ({ args }: Queued, name: string): boolean => isWord(args[1] ?? EMPTY, name);
 
@@ -52,14 +52,10 @@ const isOwnInfo = (args: readonly Buffer[]): boolean =>
  * Holds back a command that reports or saves state until the client's earlier commands are answered. Returns true if it
  * did.
  */
-export function awaitsEarlierCommands(
-  { connection, transaction }: Client,
-  command: Queued,
-  clock: Clock,
-): boolean {
+export function awaitsEarlierCommands({ connection, transaction }: Client, command: Queued): boolean {
   if (command.spec.kind !== 'server' || transaction.isOpen) return false;
   const seesThem = asksForDump(command.spec.name) || reportNeededBy(command) !== undefined;
-  return seesThem && awaitsAnswers(connection, clock);
+  return seesThem && awaitsReplies(connection);
 }
 
 /** The request that makes another server perform the same reset. Undefined if the command resets no local state. */

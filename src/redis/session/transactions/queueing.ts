@@ -11,14 +11,16 @@ import { isScript } from '../../scripting/script-words.ts';
 import { asksForChanges, type Subscribers } from '../../pubsub/subscribers.ts';
 import { denialOf } from '../../users/permission.ts';
 import type { Client, DispatcherConnection, DispatcherOptions, Finish, RoleCommands } from '../role.ts';
-import { awaitsAnswers } from '../saving.ts';
 import { noLongerAllowed } from './exec-errors.ts';
 import { needsSteps, StepwiseExec } from './stepwise-exec.ts';
 import { type OwnerStep, type Queued, type Step, commandsOf } from './transaction.ts';
+import { awaitsReplies, suspend } from '../../protocol/suspension/suspended-command.ts';
+import type { RetryQueue } from '../../protocol/suspension/retry-queue.ts';
 
 /** What this file needs from `dispatcher.ts`. */
 interface QueueingDeps<C> {
   readonly subscribers: Subscribers;
+  readonly indexWaiters: RetryQueue;
   readonly pause: { concerns(queued: readonly Queued[]): boolean };
   /** Handles queued commands that also concern the clients of other servers. */
   readonly others:
@@ -55,7 +57,7 @@ export class Queueing<C extends Client> {
     // If the transaction publishes, wait for the client's earlier replies first. Otherwise its messages would wait for
     // those replies, which never come if the client disconnects.
     const publishes = transaction.queued.some(({ spec }) => isPublish(spec));
-    if (publishes && awaitsAnswers(connection, this.#options.clock)) return true;
+    if (publishes && awaitsReplies(connection)) return true;
     return transaction.queued.some(
       ({ spec, args }) => asksForChanges(spec, args) && this.#role.mustWait?.(client, spec, args) === true,
     );
@@ -111,6 +113,7 @@ export class Queueing<C extends Client> {
       databases: this.#role.databases(),
       hasDenied,
       clock: this.#options.clock,
+      indexWaiters: this.#dispatcher.indexWaiters,
       isPaused: () => this.#dispatcher.pause.concerns(commandsOf(step)),
       watching: client.transaction.watching,
       subscribers: this.#dispatcher.subscribers,
@@ -162,11 +165,10 @@ export class Queueing<C extends Client> {
    * Runs a transaction that contains SELECT. Later commands are held back, since its outcome decides their database.
    */
   #finishFirst(client: C, step: OwnerStep, finish: Finish): void {
-    const { connection } = client;
-    connection.suspend();
+    const exec = suspend(client.connection);
     this.#role.onTransaction(client, step, (theirs) => {
       const reply = finish(theirs);
-      connection.resume();
+      exec.resume();
       return reply;
     });
   }

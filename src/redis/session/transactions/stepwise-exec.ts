@@ -23,11 +23,18 @@ import { asQueued } from '../saving.ts';
 import { type EarlyDeps, EarlyEffects } from './early-effects.ts';
 import { ExecPlan, type Known } from './exec-plan.ts';
 import { type OwnerStep, type Queued, type Step, commandsOf } from './transaction.ts';
-import { notReady, pauseTransaction, type WaitDeps } from '../../search/build-wait.ts';
+import { notReady } from '../../search/build-wait.ts';
 import { interimIn, isStepped } from '../../search/steps.ts';
 import type { Watching } from './watching.ts';
+import type { Clock } from '../../../common/runner.ts';
+import { suspend } from '../../protocol/suspension/suspended-command.ts';
+import type { Retry, RetryQueue } from '../../protocol/suspension/retry-queue.ts';
 
-export interface StepwiseDeps extends EarlyDeps, Known, Omit<WaitDeps, 'connection'> {
+export interface StepwiseDeps extends EarlyDeps, Known {
+  readonly clock: Clock;
+  readonly indexWaiters: RetryQueue;
+  /** Whether CLIENT PAUSE holds the transaction. */
+  isPaused(): boolean;
   /**
    * `run` executes a command here, and `send` at the partition's owner. Both reply through the client's connection, now
    * or later, as if the client had sent the command.
@@ -36,6 +43,9 @@ export interface StepwiseDeps extends EarlyDeps, Known, Omit<WaitDeps, 'connecti
   send(step: OwnerStep): void;
   readonly watching: Pick<Watching, 'onUnwatched'>;
 }
+
+/** The pause between two attempts at a transaction grows with the cost of sending it. */
+const PAUSE_MS_PER_COMMAND = 0.01;
 
 const STEPWISE: ReadonlySet<string> = new Set(
   `hello monitor replconf subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe
@@ -75,14 +85,14 @@ export class StepwiseExec {
     const { connection } = this.#deps;
     this.#early.begin(this.#step.kind === 'execute' && this.#step.watches.length > 0);
     const ticket = connection.defer();
-    connection.suspend();
+    const exec = suspend(connection);
     const diversion = (connection.diversion = new Diversion());
     diversion.runAll(this.#steps(), (answer) => {
       connection.diversion = undefined;
       if ('raw' in answer) ticket.answerRaw(answer.raw);
       else ticket.answer(answer.reply);
       if (diversion.isLast) connection.closeAfterReplies();
-      connection.resume();
+      exec.resume();
     });
   }
 
@@ -116,19 +126,24 @@ export class StepwiseExec {
   *#atOwner(): Steps<Reply> {
     const step = this.#step;
     if (step.kind === 'alone') return [];
-    const { connection, clock, watching } = this.#deps;
-    const transaction = { since: clock.now(), commands: step.commands.length };
+    const { connection, clock, watching, indexWaiters } = this.#deps;
     const rules = connection.user?.line;
+    const retry: Retry = {
+      client: connection,
+      since: clock.now(),
+      pauseMsMin: PAUSE_MS_PER_COMMAND * step.commands.length,
+      isPaused: () => this.#deps.isPaused(),
+      // The commands were checked against the user's earlier permissions.
+      denial: () => (connection.isClosing || connection.user?.line !== rules ? notReady : undefined),
+    };
     for (;;) {
       const reply = yield* this.#attempt(step);
       if (interimIn(reply) === undefined) return reply;
       const pause = yield () => {
         const ticket = connection.defer();
-        pauseTransaction(this.#deps, transaction, (goesOn) => ticket.answer(goesOn ? OK : notReady));
+        indexWaiters.add(retry, (error) => ticket.answer(error ?? OK));
       };
       if ('reply' in pause && pause.reply === notReady) break;
-      // The commands were checked against the user's earlier permissions.
-      if (connection.user?.line !== rules) break;
     }
     if (step.watches.length > 0) watching.onUnwatched(step.slot, step.watches);
     return notReady;

@@ -5,6 +5,7 @@ import type { LibrariesChange } from '../../../redis/scripting/libraries.ts';
 import { clientNameOf } from '../../../redis/session/client/client-line.ts';
 import type { DispatcherConnection } from '../../../redis/session/dispatcher.ts';
 import { librariesOrderIn } from '../../../redis/session/functions.ts';
+import { suspendUntilReply } from '../../../redis/protocol/suspension/suspended-command.ts';
 
 /** Requests a change of the function libraries. Calls `then` afterwards, with the reason if the change was refused. */
 export type ChangeLibraries = (
@@ -21,10 +22,8 @@ export function passOnLibrariesChange(
 ): void {
   const order = librariesOrderIn(args);
   if (order instanceof Failure) return connection.reply(order);
-  const ticket = connection.defer();
-  connection.suspend();
+  const ticket = suspendUntilReply(connection, connection.defer());
   change(order.change, clientNameOf(connection), (refusal) => {
     ticket.answer(refusal === undefined ? order.reply : orderErrorOf(refusal));
-    connection.resume();
   });
 }

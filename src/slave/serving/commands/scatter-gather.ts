@@ -27,6 +27,7 @@ import { cursorPageOf, pageAtCursor } from '../cursors.ts';
 import { isElsewhere, KeysListing, type WantedKeys } from '../keys-listing.ts';
 import { databasesIn, keysPageOf } from '../scan.ts';
 import type { State } from '../../state.ts';
+import { SuspendedCommand } from '../../../redis/protocol/suspension/suspended-command.ts';
 
 interface Looking extends ScatterGatherDeps {
   readonly cold: ColdCommands;
@@ -55,15 +56,13 @@ const restless = fault(
 export function lookAtOwned(client: SlaveClient, deps: Omit<Looking, 'since' | 'answer' | 'restarts'>): void {
   const { connection } = client;
   const ticket = connection.defer();
-  const progress = { isAnswered: false, isHeld: false };
+  const command = new SuspendedCommand(connection);
   const answer = (reply: Reply): void => {
-    progress.isAnswered = true;
     ticket.answer(reply);
-    if (progress.isHeld) connection.resume();
+    command.resume();
   };
   deps.data.behindAll(client, (since) => lookThrough({ since, answer, restarts: 0, ...deps }, []));
-  progress.isHeld = !progress.isAnswered;
-  if (progress.isHeld) connection.suspend();
+  command.suspend();
 }
 
 /**
@@ -94,7 +93,7 @@ function awaitsDisk(looking: Looking, questions: readonly Question[]): boolean {
   const listing = looking.listing ?? (keys && new KeysListing(state, keys));
   // Leases may have run out meanwhile.
   const resume = (): void => data.whenSure((since) => lookAgain({ ...looking, listing, since }, questions));
-  cold.awaitAll({ resume }, open);
+  cold.awaitAll(open, resume);
   return true;
 }
 

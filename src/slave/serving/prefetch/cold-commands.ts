@@ -17,6 +17,7 @@ import { isCounting } from './cold-counts.ts';
 import { type ReadingCommand, readingCommandOf } from './cold-keys.ts';
 import { type Scan, scanOf } from './cold-scans.ts';
 import type { Prefetch } from '../../../storage/table-store.ts';
+import { suspend } from '../../../redis/protocol/suspension/suspended-command.ts';
 
 /**
  * The longest wait for the disk. It is well below the request timeout, since the suspended connection may come from a
@@ -51,14 +52,17 @@ export interface ColdHost extends Pick<Clock, 'now' | 'after'> {
   atTurnEnd(then: () => void): void;
 }
 
-/** A client, or a command that reads page after page. */
-type Waiter = Pick<ColdClient, 'isClosing' | 'resume'>;
-
-interface Wait {
+interface Prefetches {
   /** What is still to be prefetched, in reverse order. */
   readonly keys: (Key | ReadingCommand | Scan)[];
   open: Prefetch[];
+}
+
+interface Wait extends Prefetches {
   readonly until: Instant;
+  /** Absent for a command that reads page after page. */
+  readonly client?: ColdClient;
+  readonly resume: () => void;
 }
 
 const isAllowed = ({ user, database }: ColdClient, { spec, args }: ReadingCommand): boolean =>
@@ -68,7 +72,7 @@ const isAllowed = ({ user, database }: ColdClient, { spec, args }: ReadingComman
 
 export class ColdCommands {
   readonly #host: ColdHost;
-  readonly #waits = new Map<Waiter, Wait>();
+  readonly #waits = new Set<Wait>();
   readonly #seen = new WeakSet<Request>();
   #spinUntil: Instant | undefined;
   #isLookDue = false;
@@ -79,15 +83,13 @@ export class ColdCommands {
 
   /** Whether these commands have to wait. If so, the client is held back. */
   holds(client: ColdClient, requests: readonly Request[]): boolean {
-    const isHeld = this.#waits.has(client) || (this.#host.isCold() && this.#begins(client, requests));
-    if (isHeld) client.suspend();
-    return isHeld;
+    return this.#host.isCold() && this.#begins(client, requests);
   }
 
-  /** Resumes the waiter when the prefetches in `open` are done. */
-  awaitAll(waiter: Waiter, open: Prefetch[]): void {
+  /** Calls `resume` when the prefetches in `open` are done. */
+  awaitAll(open: Prefetch[], resume: () => void): void {
     const now = this.#host.now();
-    this.#waits.set(waiter, { keys: [], open, until: after(now, WAIT_MS_MAX) });
+    this.#waits.add({ resume, keys: [], open, until: after(now, WAIT_MS_MAX) });
     this.#spinUntil = after(now, SPIN_MS);
     this.#lookLater();
   }
@@ -113,13 +115,14 @@ export class ColdCommands {
       until: after(this.#host.now(), WAIT_MS_MAX),
     };
     if (this.#advance(wait)) return false;
-    this.#waits.set(client, wait);
+    const command = suspend(client);
+    this.#waits.add({ client, resume: () => command.resume(), ...wait });
     this.#lookLater();
     return true;
   }
 
   /** Starts more prefetches. Returns whether all keys are in memory. */
-  #advance(wait: Wait): boolean {
+  #advance(wait: Prefetches): boolean {
     const host = this.#host;
     const open = (wait.open = wait.open.filter((one) => !one.isDone()));
     const sliceEnd = after(host.now(), SLICE_MS);
@@ -151,16 +154,16 @@ export class ColdCommands {
     const host = this.#host;
     const now = host.now();
     let released = 0;
-    for (const [client, wait] of [...this.#waits]) {
+    for (const wait of [...this.#waits]) {
       if (released === RELEASED_MAX || host.now() - now >= SLICE_MS) {
         this.#spinUntil = after(host.now(), SPIN_MS);
         break;
       }
-      this.#waits.delete(client);
-      if (now < wait.until && !client.isClosing && !this.#advance(wait)) this.#waits.set(client, wait);
+      this.#waits.delete(wait);
+      if (now < wait.until && !wait.client?.isClosing && !this.#advance(wait)) this.#waits.add(wait);
       else {
         released += 1;
-        client.resume();
+        wait.resume();
       }
     }
     this.#lookLater();

@@ -99,7 +99,7 @@ describe('CLIENT PAUSE', () => {
   it('forgets who has gone', () => {
     pause.pause(wordsOf('CLIENT PAUSE 500'));
     isHeld('GET a');
-    pause.forget(client);
+    client.suspended.interrupt('closed');
     pause.unpause();
     expect(freed).to.equal(0);
   });

@@ -6,6 +6,7 @@ import { instant } from '../../../../src/common/time.ts';
 import { type Request, requestOf } from '../../../../src/redis/protocol/request.ts';
 import { ColdCommands, WAIT_MS_MAX } from '../../../../src/slave/serving/prefetch/cold-commands.ts';
 import { readingCommandOf } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
+import { suspend } from '../../../../src/redis/protocol/suspension/suspended-command.ts';
 
 const wordsOf = (line: string): readonly Buffer[] => line.split(' ').map((word) => Buffer.from(word));
 const batchOf = (...lines: readonly string[]): readonly Request[] => lines.map(wordsOf).map(requestOf);
@@ -98,12 +99,13 @@ describe('commands on keys that are not in memory', () => {
     expect([client.isSuspended, bench.commands.holds(client, batch)]).to.deep.equal([false, false]);
   });
 
-  it('stay held if somebody else lets their client go, so that no later hold is ended by mistake', () => {
+  it('stay held if an earlier command of their client resumes again', () => {
     const [bench, client, batch] = [new Bench(), new Client(), batchOf('GET cold')];
+    const earlier = suspend(client);
+    earlier.resume();
     bench.commands.holds(client, batch);
-    client.resume();
-    bench.isCold = false;
-    expect([bench.commands.holds(client, batch), client.isSuspended]).to.deep.equal([true, true]);
+    earlier.resume();
+    expect(client.isSuspended).to.equal(true);
   });
 
   it('are asked for in slices, of which only a few are under way', () => {

@@ -1,0 +1,96 @@
+/**
+ * Suspended commands that their owner could not begin, and that wait for its notice to be sent again.
+ *
+ * A notice is only a hint: it is lost with its link, and neither a new owner nor an older version sends it. So a command
+ * is also sent again after a tenth of the time that it has waited. It is never sent during CLIENT PAUSE, and ends
+ * at its deadline, when its client has left, or when its user may no longer run it.
+ */
+import type { Failure } from '../../../common/reply.ts';
+import type { Clock } from '../../../common/runner.ts';
+import type { Suspendable } from './suspended-command.ts';
+
+/** How often the client is checked. Its socket is not read during a suspension, so a hang-up must be polled for. */
+const CHECK_MS = 20;
+
+/** A client that hangs up is still served after a shorter wait, since it may have meant to send and forget. */
+const HANG_UP_MS = 1_000;
+
+const BACKOFF_SHARE = 0.1;
+
+export interface RetryingClient extends Suspendable {
+  /** Polls a suspended client. Absent where there is no socket. */
+  hasHungUp?(): boolean;
+  closeAfterReplies(): void;
+}
+
+export interface Retry {
+  readonly client: RetryingClient;
+  /** When the command arrived, or last made progress. */
+  readonly since: number;
+  /** The pause that no notice shortens, for a command that is costly to send. */
+  readonly pauseMsMin?: number;
+  /** The longest further pause if no notice comes. */
+  readonly backoffMsMax?: number;
+  /** Whether CLIENT PAUSE holds the command. */
+  isPaused?(): boolean;
+  /** The error if the client may no longer run the command. */
+  denial(): Failure | undefined;
+}
+
+interface Deadline {
+  readonly ms: number;
+  readonly error: Failure;
+}
+
+export class RetryQueue {
+  readonly #clock: Clock;
+  readonly #deadline: Deadline;
+  readonly #wakers = new Set<() => void>();
+
+  constructor(clock: Clock, deadline: Deadline) {
+    this.#clock = clock;
+    this.#deadline = deadline;
+  }
+
+  /** Calls `then` once, in a later turn: with the error that ends the command, or with none to send it again. */
+  add(retry: Retry, then: (error: Failure | undefined) => void): void {
+    const { since, pauseMsMin = 0, backoffMsMax = Infinity } = retry;
+    const clock = this.#clock;
+    const earliestAt = clock.now() + pauseMsMin;
+    let dueAt = earliestAt + Math.min(backoffMsMax, BACKOFF_SHARE * (clock.now() - since));
+    const check = (): void => {
+      const error = this.errorOf(retry);
+      if (error === undefined && (clock.now() < dueAt || retry.isPaused?.() === true)) {
+        cancel = clock.after(CHECK_MS, check);
+        return;
+      }
+      this.#wakers.delete(wake);
+      then(error);
+    };
+    const wake = (): void => {
+      dueAt = earliestAt;
+      cancel();
+      cancel = clock.after(0, check);
+    };
+    let cancel = clock.after(CHECK_MS, check);
+    this.#wakers.add(wake);
+  }
+
+  wakeAll(): void {
+    for (const wake of this.#wakers) wake();
+    this.#wakers.clear();
+  }
+
+  /**
+   * The error if the command must not be sent again. If its client has hung up, the later commands are dropped, as
+   * behind a blocking command: they would overwrite what the client has written since on another connection.
+   */
+  errorOf(retry: Retry): Failure | undefined {
+    const { client, since } = retry;
+    const waitedMs = this.#clock.now() - since;
+    const hasHungUp = waitedMs > HANG_UP_MS && client.hasHungUp?.() === true;
+    if (hasHungUp) client.closeAfterReplies();
+    const isOver = hasHungUp || client.suspended?.isClosed === true || waitedMs > this.#deadline.ms;
+    return isOver ? this.#deadline.error : retry.denial();
+  }
+}

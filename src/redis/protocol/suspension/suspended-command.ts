@@ -1,0 +1,124 @@
+/**
+ * The one way to make a client wait. While a command is suspended, its client's later commands are not dispatched.
+ * A command that has deferred its reply goes on from where it was; any other is dispatched again when it resumes.
+ *
+ *     new ─► suspend ─► the awaited event ───────────────────────────────► resume
+ *               └─► an interruption ─► the command decides whether it ends ─┘
+ *
+ * Invariant: a command resumes its connection at most once, so a late event cannot release a later command.
+ */
+import type { Clock } from '../../../common/runner.ts';
+import { afterTimeout } from '../../../common/util/long-timer.ts';
+import type { Ticket } from '../answer-queue.ts';
+
+/** What can happen to the client of a suspended command. */
+export type Interruption =
+  | 'deadline'
+  /** The client has ended its side of the connection. Only a blocked client is read, and so gets this. */
+  | 'hang-up'
+  /** The server ends a blocked client's connection after the replies so far. */
+  | 'closing'
+  | 'closed'
+  | 'user-changed'
+  /** All of the client's deferred commands have their replies. */
+  | 'drained';
+
+/** A connection, as `SuspendedCommand` alone may use it. */
+export interface Suspendable {
+  /** The innermost suspended command: one inside EXEC hides the EXEC. */
+  suspended?: SuspendedCommand | undefined;
+  /** With `onEnd`, the socket is still read, and `onEnd` is called if either side ends the connection. */
+  suspend(onEnd?: (hasHungUp: boolean) => void): void;
+  resume(): void;
+}
+
+export class SuspendedCommand {
+  /** Whether the client has disconnected during the suspension. */
+  isClosed = false;
+  readonly #client: Suspendable;
+  readonly #onInterruption: ((why: Interruption) => void) | undefined;
+  #stage: 'new' | 'suspended' | 'resumed' = 'new';
+  #outer: SuspendedCommand | undefined;
+  #cancelDeadline: (() => void) | undefined;
+
+  constructor(client: Suspendable, onInterruption?: (why: Interruption) => void) {
+    this.#client = client;
+    this.#onInterruption = onInterruption;
+  }
+
+  /** Does nothing after `resume`, so work that may end at once can begin first. */
+  suspend(): this {
+    if (this.#enter()) this.#client.suspend();
+    return this;
+  }
+
+  /** Suspends a blocking command, which must learn of a hang-up before it takes an element. */
+  block(): this {
+    if (this.#enter()) this.#client.suspend((hasHungUp) => this.interrupt(hasHungUp ? 'hang-up' : 'closing'));
+    return this;
+  }
+
+  /** Interrupts the command with `deadline` after this time, unless it has resumed or its client has disconnected. */
+  expireAfter(clock: Pick<Clock, 'after'>, ms: number): void {
+    this.#cancelDeadline?.();
+    if (this.#stage !== 'resumed')
+      this.#cancelDeadline = afterTimeout(clock, ms, () => this.#onInterruption?.('deadline'));
+  }
+
+  resume(): void {
+    const wasSuspended = this.#stage === 'suspended';
+    this.#stage = 'resumed';
+    this.#cancelDeadline?.();
+    if (!wasSuspended) return;
+    this.#client.suspended = this.#outer;
+    this.#client.resume();
+  }
+
+  /** Tells the command, and the EXEC that it is part of, what has happened to their client. */
+  interrupt(why: Interruption): void {
+    if (this.#stage !== 'suspended') return;
+    if (why === 'closed') {
+      this.isClosed = true;
+      this.#cancelDeadline?.();
+    }
+    this.#outer?.interrupt(why);
+    this.#onInterruption?.(why);
+  }
+
+  #enter(): boolean {
+    if (this.#stage !== 'new') return false;
+    this.#stage = 'suspended';
+    this.#outer = this.#client.suspended;
+    this.#client.suspended = this;
+    return true;
+  }
+}
+
+export const suspend = (
+  client: Suspendable,
+  onInterruption?: (why: Interruption) => void,
+): SuspendedCommand => new SuspendedCommand(client, onInterruption).suspend();
+
+/** Suspends a deferred command until the returned ticket has its reply. */
+export function suspendUntilReply(client: Suspendable, ticket: Ticket): Ticket {
+  const command = suspend(client);
+  return {
+    answer(reply) {
+      ticket.answer(reply);
+      command.resume();
+    },
+    answerRaw(raw) {
+      ticket.answerRaw(raw);
+      command.resume();
+    },
+  };
+}
+
+/** Suspends the command, and returns true, if earlier commands of its client have no reply yet. */
+export function awaitsReplies(client: Suspendable & { readonly pending: number }): boolean {
+  if (client.pending === 0) return false;
+  const command = suspend(client, (why) => {
+    if (why === 'drained') command.resume();
+  });
+  return true;
+}
