@@ -191,7 +191,6 @@ describe('the dispatcher', () => {
       client.say('SET a 1', 'SHUTDOWN nosave NOW', 'PING');
       expect([client.heard(), reasons]).to.deep.equal([[], []]);
       ticket?.answer(OK);
-      clock.ring();
       expect([client.heard(), reasons]).to.deep.equal([['+OK'], ['SHUTDOWN by default at 127.0.0.1:50000']]);
     });
 
