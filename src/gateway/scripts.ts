@@ -3,6 +3,7 @@
  * (`sent-scripts.ts`). The gateway caches the texts, so its clients never get `NOSCRIPT` for a script that was loaded
  * or run through it.
  */
+import type { Message } from '../common/pubsub.ts';
 import { addAll } from '../common/util/add-to.ts';
 import { EMPTY } from '../common/util/empty.ts';
 import { type Key, keysIn } from '../common/ids.ts';
@@ -23,7 +24,6 @@ import {
   shaIn,
   withText,
 } from '../redis/scripting/script-words.ts';
-import type { Message } from '../redis/pubsub/channels.ts';
 import type { User } from '../redis/users/rights.ts';
 import { OWN_CLIENT, SERVER } from '../redis/users/user.ts';
 

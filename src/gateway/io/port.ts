@@ -1,4 +1,5 @@
 /** The gateway's interface: its options, its callbacks and its counters. */
+import type { Message } from '../../common/pubsub.ts';
 import type { Accounts } from '../../redis/users/accounts.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
@@ -17,7 +18,6 @@ import type { PubSub } from '../../redis/pubsub/pubsub.ts';
 import type { Interpreter } from '../../redis/scripting/interpreter.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { Sentinel } from '../../redis/sentinel/sentinel.ts';
-import type { Message } from '../../redis/pubsub/channels.ts';
 import type { LocalSlave } from '../../redis/session/local-slave.ts';
 import type { Settings } from '../../redis/session/config/settings.ts';
 import type { Saving } from '../../redis/session/saving.ts';

@@ -9,7 +9,7 @@
  * Relaying uses a separate connection to each slave, so that no command waits behind a message. Delivery is at most
  * once: a slave that is disconnected or too slow misses messages, like a disconnected Redis subscriber.
  */
-import type { Message } from '../../redis/pubsub/channels.ts';
+import type { Message } from '../../common/pubsub.ts';
 import { messageOf, weightOf, wordsOf } from '../../redis/pubsub/relayed.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';

@@ -16,9 +16,10 @@
 import { noteProgress } from '../../common/progress.ts';
 import type { Clock } from '../../common/runner.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
-import { type BlockedRequest, type Ending, type Finding, PAUSE_MS } from './request.ts';
+import { type BlockedRequest, type Ending, PAUSE_MS } from './request.ts';
 import { RetryingClients } from './retrying-clients.ts';
 import type { Interruption, SuspendedCommand } from '../protocol/suspension/suspended-command.ts';
+import type { Finding } from './rule.ts';
 
 export interface WaitingRequest extends BlockedRequest {
   readonly suspended: SuspendedCommand;

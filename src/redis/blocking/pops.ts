@@ -17,7 +17,7 @@ import { WriteSet, type Write } from '../keyspace/write-set.ts';
 import { nowhere } from '../keyspace/nowhere.ts';
 import { lmove, lmoveEvent, lmpop, lmpopEvent } from '../types/list/taking.ts';
 import { zmpop, zmpopEvent } from '../types/zset/removing.ts';
-import type { BlockingRule } from './rule.ts';
+import { type BlockingRule, mayAddElements } from './rule.ts';
 import { timeoutOf } from './timeout.ts';
 
 type Args = readonly Buffer[];
@@ -104,15 +104,6 @@ const moving: Syntax = {
     },
   },
 };
-
-/** The keyspace events that never add elements to a key. */
-const ADDS_NOTHING: ReadonlySet<string> = new Set(
-  `del expired expire persist rename_from move_from lpop rpop lrem lset ltrim
-   zpopmin zpopmax zrem zremrangebyrank zremrangebyscore zremrangebylex`.split(/\s+/),
-);
-
-export const mayAddElements = (events: readonly string[]): boolean =>
-  !events.every((event) => ADDS_NOTHING.has(event));
 
 function blocking(name: string, { run, event, type }: Pop, syntax: Syntax, summary: string): Row {
   const { plain, timeoutAt, isFlat, rule } = syntax;

@@ -1,12 +1,6 @@
 /** The interface through which `blocked-clients.ts` and `retrying-clients.ts` drive a client's blocking command. */
 import type { Key } from '../../common/ids.ts';
-
-/**
- * The result of one attempt to run the command at the key's owner (primary). `answer`: an element, or an error for the
- * client. `nothing`: no element yet. `other-type`: a key holds another type. `refused`: nothing was done, and a later
- * attempt may succeed.
- */
-export type Finding = 'answer' | 'nothing' | 'other-type' | 'refused';
+import type { Finding } from './rule.ts';
 
 /**
  * How a blocking command ends. `answered`: with the reply to its last attempt. `dismissed`: without a reply, and the

@@ -9,7 +9,6 @@
  */
 import type { Key } from '../../common/ids.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
-import type { Finding } from './request.ts';
 
 type Args = readonly Buffer[];
 
@@ -57,3 +56,19 @@ export interface BlockingRule {
    */
   readonly onWrongType?: (keys: readonly Key[], query: Query, hear: (finding: Finding) => void) => void;
 }
+
+/** The keyspace events that never add elements to a key. */
+const ADDS_NOTHING: ReadonlySet<string> = new Set(
+  `del expired expire persist rename_from move_from lpop rpop lrem lset ltrim
+   zpopmin zpopmax zrem zremrangebyrank zremrangebyscore zremrangebylex`.split(/\s+/),
+);
+
+export const mayAddElements = (events: readonly string[]): boolean =>
+  !events.every((event) => ADDS_NOTHING.has(event));
+
+/**
+ * The result of one attempt to run the command at the key's owner (primary). `answer`: an element, or an error for the
+ * client. `nothing`: no element yet. `other-type`: a key holds another type. `refused`: nothing was done, and a later
+ * attempt may succeed.
+ */
+export type Finding = 'answer' | 'nothing' | 'other-type' | 'refused';

@@ -12,7 +12,7 @@ import { type Key, key, type Slot } from '../../common/ids.ts';
 import { noteProgress, noteSize } from '../../common/progress.ts';
 import type { Failure } from '../../common/reply.ts';
 import { areTogether, slotOf } from '../../common/slot.ts';
-import { crossSlot, tooLarge, unknownCommand, unknownSubcommand, wrongArity } from './errors.ts';
+import { crossSlot, tooLarge, wrongArity } from './errors.ts';
 import { isNoKey, type KeySearch } from './facts.ts';
 import { integerOf } from './parse/integer.ts';
 import { hasLargeValue, tooLargeYet } from './large-values.ts';
@@ -23,6 +23,7 @@ import { destinationIn } from '../types/generic/sort-options.ts';
 import { firstMigratedIn, KEY_AT } from '../migrate/options.ts';
 import { firstStreamIn } from '../types/stream/read-options.ts';
 import { isWord } from './parse/word.ts';
+import { unknownCommand, unknownSubcommand } from './unknown.ts';
 
 export interface Checked {
   readonly spec: CommandSpec;

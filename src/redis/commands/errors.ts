@@ -8,7 +8,6 @@
 import { beginsWith, fault } from '../../common/fault.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { ELEMENTS_MAX, VALUE_BYTES_MAX } from './limits.ts';
-import { adviceFor } from './refused.ts';
 
 export const syntaxError = new Failure('ERR syntax error');
 
@@ -54,35 +53,6 @@ export const invalidExpire = (name: string): Failure =>
 /** An error that repeats what the client sent. `text` must begin with the error code. */
 export const echoing = (text: string): Failure =>
   new Failure(text.replace(/[\r\n]+$/, '').replace(/[\r\n]/g, ' '));
-
-/** How much of an unknown command's name, and of its arguments, Redis quotes in the error. */
-const SHOWN_BYTES_MAX = 128;
-
-export function unknownCommand(args: readonly Buffer[]): Failure {
-  const name = textOf(args[0]).slice(0, SHOWN_BYTES_MAX);
-  const advice = adviceFor(name);
-  return advice === undefined ? neverHeardOf(args) : echoing(`ERR unknown command '${name}': ${advice}`);
-}
-
-/** The unknown-command error of Redis, without advice on what to use instead. */
-export function neverHeardOf(args: readonly Buffer[]): Failure {
-  const name = textOf(args[0]).slice(0, SHOWN_BYTES_MAX);
-  let shown = '';
-  for (let index = 1; index < args.length && shown.length < SHOWN_BYTES_MAX; index += 1) {
-    shown += `'${textOf(args[index]).slice(0, SHOWN_BYTES_MAX - shown.length)}' `;
-  }
-  return new Failure(
-    `ERR unknown command '${name}', with args beginning with: ${shown}`.replace(/[\r\n]/g, ' '),
-  );
-}
-
-export function unknownSubcommand(args: readonly Buffer[]): Failure {
-  const command = textOf(args[0]).toUpperCase();
-  const name = textOf(args[1]).slice(0, SHOWN_BYTES_MAX);
-  const advice = adviceFor(`${command}|${name}`);
-  if (advice !== undefined) return echoing(`ERR unknown subcommand '${name}': ${advice}`);
-  return new Failure(`ERR unknown subcommand '${name}'. Try ${command} HELP.`.replace(/[\r\n]/g, ' '));
-}
 
 /** An argument as part of an error's text. */
 export function textOf(bytes: Buffer | undefined): string {

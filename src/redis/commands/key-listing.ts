@@ -6,6 +6,7 @@ import { SLOTS } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { partitionOf, slotsOf } from '../../common/slot.ts';
 import { answerBytesMax, gatheredBytesOf } from '../types/gathering.ts';
+import { TYPE_NAMES } from '../types/table.ts';
 import { type ScanOptions, scanOptionsOf } from './parse/scan-options.ts';
 import { randomKey } from './random-key.ts';
 import { BEGIN_OR_END, type ScanBook, slotOfCursor } from './scan-book.ts';
@@ -51,7 +52,7 @@ export function scatterGatherOf(
   if (name === 'keys') return keysOfRing((args[1] ?? EMPTY).toString('latin1'), deps);
   if (name === 'randomkey') return randomKey(deps);
   if (name !== 'scan') return undefined;
-  const options = scanOptionsOf(args);
+  const options = scanOptionsOf(args, TYPE_NAMES);
   if (options instanceof Failure) return options;
   return deps.hasStringsOnly ? scanOfStrings(options, deps) : scan(options, deps);
 }

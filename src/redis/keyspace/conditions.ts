@@ -10,22 +10,12 @@ import {
   VALUE_BYTES_MAX,
   wholeWrittenBytesMax,
 } from '../commands/limits.ts';
-import type { SearchSettings } from '../search/settings.ts';
 import type { LayoutCache } from '../types/json/document/layouts.ts';
+import type { Configured } from './configured.ts';
 import type { DatabaseMap } from './database-map.ts';
 import type { EncodingLimits } from './encoding-limits.ts';
 import type { Effect } from './entry.ts';
 import { ONLY_SHORT_KEYS, ONLY_STRINGS, TOO_LARGE, TOO_LARGE_YET } from './refusal.ts';
-
-/** Settings of the server that only a few commands read. */
-export interface Configured {
-  /** Valkey's `rdb-version-check`: whether RESTORE refuses a later format even if it knows the type. */
-  readonly isRdbVersionStrict: boolean;
-  /** `stream-idmp-duration` and `stream-idmp-maxsize`, which a stream gets when it is created. */
-  readonly producers: { readonly seconds: number; readonly messagesMax: number };
-  /** The `search-…` settings, which FT.CONFIG SET overrules. */
-  readonly search: SearchSettings;
-}
 
 export interface Conditions {
   /** How many databases there are. */

@@ -6,7 +6,7 @@
 import { type Entry, isOfType } from './entry.ts';
 import type { Held } from './held.ts';
 import { WRONG_TYPE } from './refusal.ts';
-import type { TypeDescriptor } from '../types/descriptor.ts';
+import type { StoredType } from './stored-type.ts';
 
 /** An element as a latin1 string, with one character per byte. */
 export const nameOf = (element: Buffer): string => element.toString('latin1');
@@ -17,7 +17,7 @@ export interface Elements {
 
 /** A class of collection objects, such as `Hash`. */
 export interface Kind<T extends Elements> {
-  readonly type: TypeDescriptor;
+  readonly type: StoredType;
   new (held: Held): T;
 }
 
@@ -25,7 +25,7 @@ export interface Kind<T extends Elements> {
  * The record of the collection in an entry, or undefined if there is no entry.
  * @throws Refusal if the entry has another type.
  */
-export function recordIn(found: Entry | undefined, type: TypeDescriptor): Buffer | undefined {
+export function recordIn(found: Entry | undefined, type: StoredType): Buffer | undefined {
   if (found === undefined) return undefined;
   if (!isOfType(found, type)) throw WRONG_TYPE;
   return found.value;

@@ -2,14 +2,31 @@
 import { noteWork } from '../../common/memory/drawing.ts';
 import type { Stamp } from '../../common/time.ts';
 import { addAll } from '../../common/util/add-to.ts';
-import { decodeCollection, encodeCollection } from '../types/collection.ts';
 import type { Entry } from './entry.ts';
 import { isLarge, lifetimeOfLarge, sizeOfLarge } from './pages/large.ts';
 import type { Lifetime } from './pages/time-index.ts';
-import { forEachTime, hasTimes } from './record.ts';
+import {
+  forEachTime,
+  hasTimes,
+  type Contents,
+  decodeContents,
+  encodeContents,
+  HASH_CODE,
+  hasKnownForm,
+  isOutgrown,
+  PAIRS,
+  TIMED_PAIRS,
+} from './record.ts';
 import { isPast, NEVER } from './time.ts';
 
 const FOR_EVER: Lifetime = { first: NEVER, last: NEVER };
+
+const WITH_TIMES = { code: HASH_CODE, layout: TIMED_PAIRS, hasTimes: true } as const;
+const WITHOUT_TIMES = { code: HASH_CODE, layout: PAIRS };
+
+/** Decodes a record that has times. Returns undefined if it is damaged, or comes from a later version. */
+const timedFieldsIn = (record: Buffer): Contents | undefined =>
+  record[0] === HASH_CODE && hasKnownForm(record) ? decodeContents(TIMED_PAIRS, record) : undefined;
 
 export const isTimed = ({ isCollection, value }: Pick<Entry, 'isCollection' | 'value'>): boolean =>
   isCollection && hasTimes(value);
@@ -21,9 +38,7 @@ export const isGone = (entry: Entry, now: Stamp): boolean =>
 /** If a hash is gone because all its fields have expired, returns the number of those fields; otherwise 0. */
 export function expiredFieldsIn(entry: Entry | undefined, now: Stamp): number {
   if (entry === undefined || isPast(entry.expiresAt, now) || !isGone(entry, now)) return 0;
-  return isLarge(entry.value)
-    ? sizeOfLarge(entry.value)
-    : (decodeCollection(entry.value)?.scores.length ?? 0);
+  return isLarge(entry.value) ? sizeOfLarge(entry.value) : (timedFieldsIn(entry.value)?.scores.length ?? 0);
 }
 
 export function lifetimeOf(entry: Entry | undefined): Lifetime {
@@ -49,7 +64,7 @@ function lifetimeOfRecord(record: Buffer): Lifetime {
 export function withoutExpired(record: Buffer, now: Stamp): Buffer {
   if (!hasTimes(record)) return record;
   const { first } = lifetimeOfRecord(record);
-  const hash = first === NEVER || first <= now ? decodeCollection(record) : undefined;
+  const hash = first === NEVER || first <= now ? timedFieldsIn(record) : undefined;
   if (hash === undefined) return record;
   const texts: Buffer[] = [];
   const times: number[] = [];
@@ -59,5 +74,9 @@ export function withoutExpired(record: Buffer, now: Stamp): Buffer {
     addAll(texts, hash.texts.slice(2 * index, 2 * index + 2));
     times.push(time);
   }
-  return encodeCollection({ ...hash, texts, scores: times.some((time) => time !== NEVER) ? times : [] });
+  const scores = times.some((time) => time !== NEVER) ? times : [];
+  return encodeContents(scores.length > 0 ? WITH_TIMES : WITHOUT_TIMES, isOutgrown(record), {
+    texts,
+    scores,
+  });
 }

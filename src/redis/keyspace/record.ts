@@ -40,6 +40,9 @@ export interface RecordForm {
   readonly hasTimes?: true;
 }
 
+/** The code of hashes, whose records are the only ones that may have times. */
+export const HASH_CODE = 1;
+
 /** The decoded elements of a record. Commands do not need this form: they search and change the bytes (`packed.ts`). */
 export interface Contents {
   readonly texts: readonly Buffer[];
@@ -64,7 +67,11 @@ export const PAIRS: Layout = { headBytes: HEAD_BYTES, fixedBytes: 0, width: 2 };
 export const TIMED_PAIRS: Layout = { headBytes: HEAD_BYTES, fixedBytes: SCORE_BYTES, width: 2 };
 export const SCORED_TEXTS: Layout = { headBytes: HEAD_BYTES, fixedBytes: SCORE_BYTES, width: 1 };
 
-export function encodeContents(type: RecordForm, isOutgrown: boolean, { texts, scores }: Contents): Buffer {
+export function encodeContents(
+  type: Pick<RecordForm, 'code' | 'layout' | 'hasTimes'>,
+  isOutgrown: boolean,
+  { texts, scores }: Contents,
+): Buffer {
   const bytes = roomFor(sizeOf(texts) + SCORE_BYTES * scores.length);
   const { width } = type.layout;
   let at = putHead(bytes, type, isOutgrown);
@@ -78,7 +85,11 @@ export function encodeContents(type: RecordForm, isOutgrown: boolean, { texts, s
 }
 
 /** Writes the head, and returns the offset after it, like all `put…` functions. */
-export function putHead(bytes: Buffer, type: RecordForm, isOutgrown: boolean): number {
+export function putHead(
+  bytes: Buffer,
+  type: Pick<RecordForm, 'code' | 'hasTimes'>,
+  isOutgrown: boolean,
+): number {
   bytes[0] = type.code;
   bytes[1] = (isOutgrown ? OUTGROWN : 0) | (type.hasTimes === true ? TIMED : 0);
   return HEAD_BYTES;

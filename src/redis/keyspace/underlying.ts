@@ -4,11 +4,13 @@ import type { Prng } from '../../common/util/prng.ts';
 import type { DumpedKeys } from '../migrate/dumped-keys.ts';
 import type { Conditions } from './conditions.ts';
 import type { Changed, Committed, Entry } from './entry.ts';
+import type { TypeOfRecord } from './stored-type.ts';
 import type { Time } from './time.ts';
 
 export interface Underlying extends Time, Conditions {
   /** The source of randomness for commands such as SRANDMEMBER. */
   readonly random: Prng;
+  readonly typeOfRecord: TypeOfRecord;
   /** Reports that a command treated a hash field as absent because it expired at `time`. */
   noteLapse?(time: number): void;
   /** Looks up an entry, even if it has expired. */

@@ -1,17 +1,17 @@
 /** Reads and writes a key's value in one piece, whether it is kept as one record or on pages. */
 import type { Key } from '../../common/ids.ts';
 import type { Stamp } from '../../common/time.ts';
-import { type Collection, encodeCollection } from '../types/collection.ts';
 import { joined } from '../types/string/paged-string.ts';
-import { isPagedString } from '../types/string/paged-type.ts';
-import { typeNamed, typeOfRecord } from '../types/table.ts';
 import { checkLengths, type Conditions } from './conditions.ts';
 import type { Entry } from './entry.ts';
 import { lifetimeOf, withoutExpired } from './field-times.ts';
 import { isLarge, largeIn } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import { asRecord } from './pages/whole-collection.ts';
+import { type Contents, encodeContents, markTable } from './record.ts';
 import { WRONG_TYPE, TOO_MUCH } from './refusal.ts';
+import type { TypeOfRecord, StoredType } from './stored-type.ts';
+import { isPagedString } from './strings/pieces.ts';
 import { isPast, NEVER } from './time.ts';
 import { Held, type Keeping } from './held.ts';
 import { RECORD_BYTES_MAX } from '../commands/limits.ts';
@@ -21,6 +21,7 @@ interface Keys extends Conditions {
   readonly now: Stamp;
   readonly expiredUpTo: Stamp;
   readonly pages: Pages;
+  readonly typeOfRecord: TypeOfRecord;
   noteLapse(time: number): void;
   put(name: Key, entry: Entry): void;
   delete(name: Key): boolean;
@@ -37,15 +38,29 @@ export function wholeOf(found: Entry, writeSet: Keys): Entry {
   if (isPagedString(found)) return joined(found, writeSet.pages);
   if (!found.isCollection) return found;
   if (isPast(lifetimeOf(found).first, writeSet.expiredUpTo)) writeSet.noteLapse(writeSet.now);
-  const record = isLarge(found.value) ? asRecord(largeIn(found.value, writeSet.pages)) : found.value;
+  const { value } = found;
+  const record = isLarge(value)
+    ? asRecord(largeIn(writeSet.typeOfRecord(value), value, writeSet.pages))
+    : value;
   return { ...found, value: withoutExpired(record, writeSet.expiredUpTo) };
 }
 
-export function storeWhole(name: Key, collection: Collection, writeSet: Keys): void {
+/** A collection that a command has computed, such as the result of SUNIONSTORE. */
+export interface NewCollection extends Contents {
+  readonly type: StoredType;
+  /** Whether Redis would no longer keep the collection as a listpack or an intset. */
+  readonly isOutgrown: boolean;
+  /** True for a set that Redis would keep as a hash table. */
+  readonly isTable?: boolean;
+}
+
+export function storeWhole(name: Key, collection: NewCollection, writeSet: Keys): void {
   checkLengths(collection.texts, writeSet);
   writeSet.delete(name);
-  if (collection.texts.length === 0 && !typeNamed(collection.type).keepsEmpty) return;
-  writeSet.put(name, { value: encodeCollection(collection), isCollection: true, expiresAt: NEVER });
+  if (collection.texts.length === 0 && !collection.type.keepsEmpty) return;
+  const value = encodeContents(collection.type, collection.isOutgrown, collection);
+  if (collection.isTable === true) markTable(value);
+  writeSet.put(name, { value, isCollection: true, expiresAt: NEVER });
 }
 
 /** Whether a collection's record is too long to be stored as it is. */
@@ -58,7 +73,7 @@ export function movedToPages(
   { writtenBytesMax }: { readonly writtenBytesMax: number },
   keeping: Keeping,
 ): Buffer {
-  const type = typeOfRecord(record);
+  const type = keeping.rules.typeOfRecord(record);
   if (type === undefined) return record;
   if (record.length > writtenBytesMax) throw TOO_MUCH;
   return new Held(type, record, keeping).save();

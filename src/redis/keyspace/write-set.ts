@@ -23,9 +23,9 @@
  *   3. No effect puts an empty collection, unless its type has `keepsEmpty`.
  */
 import { noteWork, draw, MEASURED_BYTES } from '../../common/memory/drawing.ts';
+import type { Message } from '../../common/pubsub.ts';
 import { type DatabaseMap, FLUSH_KEY, UNSWAPPED } from './database-map.ts';
 import { addAll } from '../../common/util/add-to.ts';
-import type { Collection } from '../types/collection.ts';
 import { type Key, keyIn } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
 import type { Feature } from '../../common/feature-version.ts';
@@ -34,7 +34,6 @@ import type { Prng } from '../../common/util/prng.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Stamp } from '../../common/time.ts';
 import type { DumpedKeys } from '../migrate/dumped-keys.ts';
-import type { Message } from '../pubsub/channels.ts';
 import { maySee, type User } from '../users/rights.ts';
 import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../commands/limits.ts';
 import type { AnswerPart } from '../types/answer-part.ts';
@@ -58,11 +57,19 @@ import { isLargeEntry, type Large, largeIn, rootsOf, save } from './pages/large.
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
 import { copyOf } from './pages/whole-collection.ts';
+import type { TypeOfRecord } from './stored-type.ts';
 import type { Underlying } from './underlying.ts';
 import { ELSEWHERE, TOO_LONG, TOO_MUCH, NO_SEARCH } from './refusal.ts';
 import type { Data } from './data.ts';
 import { isPast, NEVER, NO_TIME } from './time.ts';
-import { storeWhole, wholeOf, wholeStringOf, movedToPages, needsPages } from './whole-values.ts';
+import {
+  storeWhole,
+  wholeOf,
+  wholeStringOf,
+  movedToPages,
+  needsPages,
+  type NewCollection,
+} from './whole-values.ts';
 
 export type { Effect, Entry } from './entry.ts';
 
@@ -157,6 +164,10 @@ export class WriteSet implements Data, ReadView {
 
   get random(): Prng {
     return this.#readView.random;
+  }
+
+  get typeOfRecord(): TypeOfRecord {
+    return this.#readView.typeOfRecord;
   }
 
   get databases(): number | undefined {
@@ -293,7 +304,11 @@ export class WriteSet implements Data, ReadView {
   copyOf(entry: Entry): Entry {
     if (!isLargeEntry(entry)) return entry;
     this.writeWhole();
-    const value = copyOf(largeIn(entry.value, this.pages), this.pages, this.writtenBytesMax);
+    const value = copyOf(
+      largeIn(this.typeOfRecord(entry.value), entry.value, this.pages),
+      this.pages,
+      this.writtenBytesMax,
+    );
     this.#collections.notePlanted(rootsOf(value));
     return { ...entry, value };
   }
@@ -416,7 +431,7 @@ export class WriteSet implements Data, ReadView {
   }
 
   /** Replaces the key's value with a collection. */
-  store(name: Key, collection: Collection): void {
+  store(name: Key, collection: NewCollection): void {
     storeWhole(name, collection, this);
   }
 

@@ -14,6 +14,7 @@
  *   3. `keyEvents` is the number of subscriptions that may receive notifications about keys.
  */
 import { noteProgress } from '../../common/progress.ts';
+import { type Listening, KINDS, type Message } from '../../common/pubsub.ts';
 import { Push } from '../../common/reply.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { TextSet } from '../../common/util/text-set.ts';
@@ -21,8 +22,6 @@ import { encodeReply } from '../protocol/writer.ts';
 import { matchesExactly } from '../commands/glob.ts';
 import { mayHearOf, type User } from '../users/rights.ts';
 import { PatternMap } from './pattern-map.ts';
-
-export type Listening = 'channel' | 'pattern' | 'shard';
 
 export interface Listener {
   protocol: 2 | 3;
@@ -42,13 +41,6 @@ export interface Listener {
   pushFirst(bytes: Buffer, behind: number): void;
 }
 
-export interface Message {
-  /** True for SPUBLISH. */
-  readonly isShard: boolean;
-  readonly channel: Buffer;
-  readonly payload: Buffer;
-}
-
 /** One listener's subscribed names, as latin1. `last` is the sequence number of its latest subscription. */
 type Names = Record<Listening, TextSet> & { weight: number; last: number };
 
@@ -59,8 +51,6 @@ type Counting = (kind: Listening, name: string, change: 1 | -1) => number;
 const SUBSCRIPTION_BYTES = 256;
 
 const weightOf = (name: string): number => SUBSCRIPTION_BYTES + name.length;
-
-export const KINDS: readonly Listening[] = ['channel', 'pattern', 'shard'];
 
 const NOTHING = new TextSet();
 

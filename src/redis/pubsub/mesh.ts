@@ -23,12 +23,12 @@
  *   4. When a dropped peer reconnects, local clients whose subscriptions it never acknowledged are disconnected.
  *   5. If a peer announces a message but never publishes or cancels it, its local subscribers are disconnected.
  */
+import { KINDS, type Listening, type Message } from '../../common/pubsub.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { scaledToMemory } from '../../common/memory/limits.ts';
 import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Clock } from '../../common/runner.ts';
-import { KINDS, type Listening, type Message } from './channels.ts';
 import { type Frame, type Item, itemOf, type NumberedItem, numberIn } from './frames.ts';
 import { Receipt } from './receipt.ts';
 import { RecentChannels } from './recent-channels.ts';

@@ -7,10 +7,10 @@
  *
  * Messages sent by this server stay in order anyway, so consecutive PUBLISH commands do not wait for each other.
  */
+import type { Message } from '../../common/pubsub.ts';
 import { Deque } from '../../common/util/deque.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
-import type { Message } from './channels.ts';
 import type { PubSub } from './pubsub.ts';
 import {
   suspend,

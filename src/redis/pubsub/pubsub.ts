@@ -9,6 +9,7 @@
  * While the cluster has a server of the previous release, messages use that release's relay (`Relaying`) instead of the
  * mesh.
  */
+import type { Listening, Message } from '../../common/pubsub.ts';
 import { TextSet } from '../../common/util/text-set.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import type { Clock } from '../../common/runner.ts';
@@ -16,7 +17,6 @@ import { matcherOf } from '../commands/glob.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
 import type { BookText, ScriptBook } from '../scripting/script-book.ts';
-import type { Listening, Message } from './channels.ts';
 import type { Settings } from '../session/config/settings.ts';
 import { type Item, itemOf } from './frames.ts';
 import { Machines } from './machines.ts';

@@ -13,8 +13,8 @@ import { databaseOf, type Key, key, keyBytes, keyIn } from '../../common/ids.ts'
 import type { KeyChange } from '../../common/key-change.ts';
 import { isMarkOf, markIn } from '../../common/mark.ts';
 import { noteProgress } from '../../common/progress.ts';
+import type { Message } from '../../common/pubsub.ts';
 import type { Reply } from '../../common/reply.ts';
-import type { Message } from './channels.ts';
 
 export const wordsOf = ({ isShard, channel, payload }: Message): readonly Buffer[] => [
   Buffer.from(isShard ? 'shard' : 'channel'),

@@ -8,6 +8,7 @@
  * Each dispatcher has one `Subscribers` object. Subscriptions and messages are cluster-wide, so they go through
  * `pubsub/pubsub.ts`. Key changes need to be reported only while `wantsChanges` is true.
  */
+import type { Listening, Message } from '../../common/pubsub.ts';
 import { isSwap } from '../keyspace/database-map.ts';
 import { mayHear } from '../users/permission.ts';
 import type { User } from '../users/rights.ts';
@@ -18,7 +19,7 @@ import type { Mark } from '../../common/mark.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, isList, OK, Push, type Reply } from '../../common/reply.ts';
 import { encodeReply } from '../protocol/writer.ts';
-import { Channels, isAboutKeys, keyeventOf, keyspaceOf, type Listening, type Message } from './channels.ts';
+import { Channels, isAboutKeys, keyeventOf, keyspaceOf } from './channels.ts';
 import { echoing } from '../commands/errors.ts';
 import type { Subscriber } from './early-subscription.ts';
 import { isWanted } from './event-classes.ts';

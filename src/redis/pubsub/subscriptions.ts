@@ -1,6 +1,6 @@
 /** How many subscribers each channel and pattern has at one server. Names have one character for each byte. */
+import type { Listening } from '../../common/pubsub.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
-import type { Listening } from './channels.ts';
 import { PatternMap } from './pattern-map.ts';
 
 export class Subscriptions {

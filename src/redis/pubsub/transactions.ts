@@ -3,12 +3,12 @@
  * keys. Scripts, however, publish from the owner. So to keep messages in order, a PUBLISH that precedes a script must
  * also run at the owner.
  */
+import type { Message } from '../../common/pubsub.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { CommandNames } from '../commands/command-names.ts';
 import { type CommandSpec, commandOf } from '../commands/registry.ts';
 import { isScript } from '../scripting/script-words.ts';
-import type { Message } from './channels.ts';
 import { isOnKeys, type Queued, type Step } from '../session/transactions/transaction.ts';
 
 const EVAL = Buffer.from('EVAL');

@@ -1,5 +1,5 @@
 /** The search settings by their two names: an option of FT.CONFIG and of `loadmodule`, and a directive of Redis 8. */
-import type { SearchSettings } from './settings.ts';
+import type { SearchSettings } from '../keyspace/configured.ts';
 
 export interface SearchOption {
   readonly option: string;

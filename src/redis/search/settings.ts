@@ -1,15 +1,5 @@
-/** The settings of FT.CONFIG that change what a query does, with the defaults of RediSearch. */
-
-export interface SearchSettings {
-  readonly defaultDialect: number;
-  readonly minPrefix: number;
-  readonly maxPrefixExpansions: number;
-  readonly maxSearchResults: number;
-  readonly maxAggregateResults: number;
-  readonly cursorMaxIdleMs: number;
-  /** The default query timeout. 0 means that none is configured. */
-  readonly timeoutMs: number;
-}
+/** RediSearch's defaults for the settings of FT.CONFIG that change what a query does. */
+import type { SearchSettings } from '../keyspace/configured.ts';
 
 export const SEARCH_SETTINGS_PRESET: SearchSettings = {
   defaultDialect: 1,

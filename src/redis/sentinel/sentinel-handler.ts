@@ -8,8 +8,9 @@
  */
 import { Failure, OK, Pairs, type Reply } from '../../common/reply.ts';
 import { checkCommand } from '../commands/check.ts';
-import { textOf, unknownCommand } from '../commands/errors.ts';
+import { textOf } from '../commands/errors.ts';
 import { commands, type CommandSpec, nameOf } from '../commands/registry.ts';
+import { unknownCommand } from '../commands/unknown.ts';
 import type { Request } from '../protocol/request.ts';
 import { pubsubAlone } from '../pubsub/alone.ts';
 import { Subscribers } from '../pubsub/subscribers.ts';

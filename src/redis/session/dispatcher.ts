@@ -11,6 +11,7 @@
  *   1. Each command is answered, deferred or held back before the next one of the same client is looked at.
  *   2. A command that is held back has had no effect, and is later handled again from the start.
  */
+import type { Message } from '../../common/pubsub.ts';
 import { refusalOfKept } from './client/kept-arguments.ts';
 import type { Accounts } from '../users/accounts.ts';
 import { maySee } from '../users/rights.ts';
@@ -31,7 +32,6 @@ import type { ScriptBook } from '../scripting/script-book.ts';
 import type { Sentinel } from '../sentinel/sentinel.ts';
 import { Subscribers } from '../pubsub/subscribers.ts';
 import { block } from '../blocking/blocking-command.ts';
-import type { Message } from '../pubsub/channels.ts';
 import { ClientPause } from './client/client-pause.ts';
 import { OtherClients } from './client/other-clients.ts';
 import { MonitorFeed } from './client/monitor-feed.ts';

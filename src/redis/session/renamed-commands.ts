@@ -2,9 +2,9 @@
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure } from '../../common/reply.ts';
 import type { CommandNames } from '../commands/command-names.ts';
-import { neverHeardOf } from '../commands/errors.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { innermostAt, piazzaSubcommandOf } from '../commands/piazza/subcommands.ts';
+import { neverHeardOf } from '../commands/unknown.ts';
 import { type Request, requestOf } from '../protocol/request.ts';
 import { SERVER } from '../users/user.ts';
 import type { Client } from './role.ts';

@@ -1,4 +1,5 @@
-/** A collection of any type, decoded from its record (`keyspace/record.ts`): for backups, exports, and commands that store a result. */
+/** A collection of any type, decoded from its record (`keyspace/record.ts`): for backups and exports. */
+import type { Entry } from '../keyspace/entry.ts';
 import { decodeContents, encodeContents, hasKnownForm, isOutgrown, markTable } from '../keyspace/record.ts';
 import { type CollectionType, typeOfRecord, typeWith } from './table.ts';
 
@@ -45,3 +46,7 @@ export function decodeCollection(bytes: Buffer): Collection | undefined {
 /** Adds `ms` to the times in a record, to convert them from the partition's clock to the wall clock, or back. */
 export const shiftedRecord = (record: Buffer, ms: number): Buffer =>
   ms === 0 ? record : (typeOfRecord(record)?.shifted?.(record, ms) ?? record);
+
+/** The type name that TYPE returns. */
+export const typeOf = ({ isCollection, value }: Pick<Entry, 'isCollection' | 'value'>): string =>
+  isCollection ? (typeOfCollection(value) ?? 'unknown') : 'string';

@@ -5,33 +5,22 @@
  * A small collection is stored as a single *record*, and a large one in B+ tree *pages*. A *text* is a byte string,
  * such as a field or a member.
  *
- * All descriptors must set their fields in the order below, because V8 reads objects of the same shape faster.
+ * All descriptors must set their fields in the same order, because V8 reads objects of the same shape faster.
  */
 import type { Feature } from '../../common/feature-version.ts';
-import type { EncodingLimits } from '../keyspace/encoding-limits.ts';
-import type { Element, Packed } from '../keyspace/packed.ts';
-import type { Visited } from '../keyspace/pages/items.ts';
-import type { Form, Tree } from '../keyspace/pages/tree.ts';
-import type { Contents, RecordForm } from '../keyspace/record.ts';
+import type { Contents } from '../keyspace/record.ts';
+import type { StoredType } from '../keyspace/stored-type.ts';
 import type { Family } from '../rdb/opening.ts';
 import type { RdbWriter } from '../rdb/plain.ts';
 import type { Encodings, Read } from '../rdb/values/encoding.ts';
 import type { Items } from '../rdb/values/items.ts';
 import type { RestoreCommand } from './restore-commands.ts';
 
-export interface TypeDescriptor<Name extends string = string> extends RecordForm {
+export interface TypeDescriptor<Name extends string = string> extends StoredType {
   /** The name that TYPE returns. */
   readonly name: Name;
-  /** Whether the key still exists after its last element is removed. */
-  readonly keepsEmpty: boolean;
   /** What OBJECT ENCODING returns before and after a collection has outgrown its compact encoding. */
   readonly encodings: readonly [compact: string, outgrown: string];
-  readonly pages: PagedForm;
-  /**
-   * Whether this collection gets an index of insertion order when it moves from a single record to B+ tree pages.
-   * Omitted by types that have no index, or another kind of index.
-   */
-  readonly keepsArrivals?: ((record: Packed, limits: EncodingLimits) => boolean) | undefined;
   readonly rdb: RdbForm;
   readonly restore: RestoreForm;
   /**
@@ -39,8 +28,6 @@ export interface TypeDescriptor<Name extends string = string> extends RecordForm
    * enough. This matters during a rolling upgrade.
    */
   readonly featureOf?: (record: Buffer) => Feature;
-  /** Whether this collection stays in a single record, however large it grows, instead of moving to B+ tree pages. */
-  readonly staysRecord?: (record: Packed) => boolean;
   /**
    * Set for a type whose value is a single text, which is never stored or exported in parts. Omitted by types whose
    * elements are independent of each other.
@@ -73,38 +60,6 @@ export interface JsonForm {
     bytesOf: (text: unknown) => Buffer | string,
     items: Items,
   ) => string | undefined;
-}
-
-/** How a large collection is kept: in one B+ tree, and perhaps a second one as an index. */
-export interface PagedForm {
-  readonly elements: TreeForm;
-  readonly index: TreeForm | undefined;
-  /** Whether the index, rather than the element tree, has the elements in the same order as a record. */
-  readonly isListedByIndex: boolean;
-  /**
-   * The elements in the order in which clients see them. If this is omitted or returns undefined, the tree's order is
-   * used.
-   */
-  readonly listedOf?: ((large: Trees) => Visited | undefined) | undefined;
-  /** How many times each element is stored, for MEMORY USAGE. */
-  readonly copies: number;
-  /**
-   * Reads one element from a page, and appends it to `texts` and `scores` as a record would hold it. The page belongs
-   * to the index if `isListedByIndex`, otherwise to the element tree.
-   */
-  readonly decode: (page: Packed, place: number, texts: Buffer[], scores: number[]) => void;
-}
-
-/** The trees of a large collection. */
-export interface Trees {
-  isOutgrown: boolean;
-  readonly elements: Tree;
-  readonly index: Tree | undefined;
-}
-
-export interface TreeForm extends Form {
-  /** Converts the elements of a record into elements of this tree, in tree order. */
-  readonly elementsOf: (record: Packed) => Iterable<Element>;
 }
 
 /** How a type is encoded in dump files, and for DUMP and RESTORE. */

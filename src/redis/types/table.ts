@@ -14,6 +14,9 @@ export const COLLECTION_TYPES = [hashType, listType, setType, sortedSetType, str
 
 export type CollectionType = (typeof COLLECTION_TYPES)[number]['name'];
 
+/** The names that TYPE returns for existing keys. */
+export const TYPE_NAMES: readonly string[] = ['string', ...COLLECTION_TYPES.map(({ name }) => name)];
+
 type Descriptor = TypeDescriptor<CollectionType>;
 
 const byName = new Map<unknown, Descriptor>(COLLECTION_TYPES.map((type) => [type.name, type]));

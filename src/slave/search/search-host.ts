@@ -61,6 +61,7 @@ export class SlaveSearchHost implements SearchHost {
       find: (key) => (changed.has(key) ? changed.get(key) : table.lookup(key)),
       close: () => table.close(),
       timer: () => view.timer?.() ?? (() => false),
+      typeOfRecord: view.typeOfRecord,
       now,
       aheadMs,
       random,

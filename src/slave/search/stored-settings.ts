@@ -1,7 +1,7 @@
 /** What FT.CONFIG SET has stored, for CONFIG. It is read from this slave's own replica, so CONFIG never waits for an owner. */
+import type { SearchSettings } from '../../redis/keyspace/configured.ts';
 import { SETTINGS_KEY } from '../../redis/search/catalog.ts';
 import { storedSettingsIn } from '../../redis/search/commands/config.ts';
-import type { SearchSettings } from '../../redis/search/settings.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
 import { replicasOf, type State } from '../state.ts';
 import { lookup } from '../tables/tables.ts';

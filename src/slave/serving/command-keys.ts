@@ -1,4 +1,5 @@
 /** Finds the keys by which a client's command is routed, and answers commands and scripts that have no keys. */
+import type { Message } from '../../common/pubsub.ts';
 import { keysOf, slotOfKeys } from '../../redis/commands/check.ts';
 import { type CommandSpec, isOnOnlyPartition } from '../../redis/commands/registry.ts';
 import { WriteSet } from '../../redis/keyspace/write-set.ts';
@@ -6,7 +7,6 @@ import { nowhere } from '../../redis/keyspace/nowhere.ts';
 import { refusalWithoutKeys } from '../../redis/commands/run.ts';
 import { afterReceipt, Receipt } from '../../redis/pubsub/receipt.ts';
 import { ANYWHERE } from '../../redis/scripting/calls.ts';
-import type { Message } from '../../redis/pubsub/channels.ts';
 import type { Beginning } from '../../redis/scripting/interpreter.ts';
 import { type Key, keysIn, type Slot } from '../../common/ids.ts';
 import type { Failure, Reply } from '../../common/reply.ts';

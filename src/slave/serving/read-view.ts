@@ -9,6 +9,7 @@ import { type Feature, supports } from '../../common/feature-version.ts';
 import { databasesOf } from '../../redis/commands/database.ts';
 import type { EncodingLimits } from '../../redis/keyspace/encoding-limits.ts';
 import type { Changed, Committed } from '../../redis/keyspace/entry.ts';
+import type { TypeOfRecord } from '../../redis/keyspace/stored-type.ts';
 import type { ReadView, Scripts, WriteSet } from '../../redis/keyspace/write-set.ts';
 import type { Time } from '../../redis/keyspace/time.ts';
 import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../redis/commands/limits.ts';
@@ -20,6 +21,7 @@ import type { Prng } from '../../common/util/prng.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
 import type { Stamp } from '../../common/time.ts';
+import { typeOfRecord } from '../../redis/types/table.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
 import type { Replica } from '../replication/replica.ts';
 import { watchedKeysOf } from '../replication/role.ts';
@@ -59,6 +61,10 @@ export class PartitionReadView implements ReadView {
     this.#state = state;
     this.#replica = replica;
     this.#isCommitted = sees === 'committed';
+  }
+
+  get typeOfRecord(): TypeOfRecord {
+    return typeOfRecord;
   }
 
   get databases(): number | undefined {
@@ -223,6 +229,7 @@ export class PartitionReadView implements ReadView {
       close: () => store?.close(),
       databaseMap,
       encodingLimits,
+      typeOfRecord,
       now,
       aheadMs,
       random,

@@ -10,10 +10,10 @@
  * no subscriber misses a message unknowingly.
  */
 import { isUncertain } from '../../common/fault.ts';
+import type { Message } from '../../common/pubsub.ts';
 import { Failure } from '../../common/reply.ts';
 import type { PubSub } from '../../redis/pubsub/pubsub.ts';
 import type { Receipt } from '../../redis/pubsub/receipt.ts';
-import type { Message } from '../../redis/pubsub/channels.ts';
 import type { Answer, Published } from '../replication/outbox.ts';
 
 interface Announced {

@@ -5,10 +5,11 @@
 import { invariant } from '../../common/invariant.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import { PART_BYTES_MAX, VALUE_BYTES_MAX, withSpare } from '../../redis/commands/limits.ts';
+import { isPagedString } from '../../redis/keyspace/strings/pieces.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
 import { type Collection, decodeCollection } from '../../redis/types/collection.ts';
 import { typeNamed } from '../../redis/types/table.ts';
-import { isPagedString, lengthOfPieces, stringOfPieces } from '../../redis/types/string/paged-type.ts';
+import { lengthOfPieces, stringOfPieces } from '../../redis/types/string/paged-type.ts';
 import type { Sink } from '../context.ts';
 import { isOneText } from '../load/large-collection.ts';
 import type { RecordSink } from '../pipeline.ts';

@@ -14,8 +14,8 @@
 import type { Reply } from '../../common/reply.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';
+import { isPagedString } from '../../redis/keyspace/strings/pieces.ts';
 import { type Batch, Batches, isShort, type Item, nameOf } from './batches.ts';
-import { isPagedString } from '../../redis/types/string/paged-type.ts';
 import type { Context } from '../context.ts';
 import { isHeavy, isPart, LargeCollection } from './large-collection.ts';
 import { isThere, restoring, restoringAll } from './restoring.ts';

@@ -3,10 +3,9 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { type Key, key } from '../../../src/common/ids.ts';
-import type { Finding } from '../../../src/redis/blocking/request.ts';
 import { RetryingClients } from '../../../src/redis/blocking/retrying-clients.ts';
+import { type Finding, mayAddElements } from '../../../src/redis/blocking/rule.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
-import { mayAddElements } from '../../../src/redis/blocking/pops.ts';
 
 class Scene {
   readonly clock = new HandClock();

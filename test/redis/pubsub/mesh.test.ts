@@ -1,7 +1,7 @@
 /** What servers of a mesh tell each other, and what it costs a client when one of them is slow or gone. */
 import { expect } from 'chai';
 
-import type { Message } from '../../../src/redis/pubsub/channels.ts';
+import type { Message } from '../../../src/common/pubsub.ts';
 import { Client, type Server, World } from './mesh-world.ts';
 
 const on = (channel: string): Message => ({

@@ -1,6 +1,7 @@
 /** Scripts as parts of a write set. What the language itself does is in `test/redis/lua`. */
 import { expect } from 'chai';
 
+import { typeOfRecord } from '../../../src/redis/types/table.ts';
 import { withMemory } from '../../support/fakes/hand-memory.ts';
 import { fault } from '../../../src/common/fault.ts';
 import { keyIn, type Key } from '../../../src/common/ids.ts';
@@ -27,6 +28,7 @@ function run(text: string, values: Readonly<Record<string, string>> = {}, change
     databases: 16,
     scripts: model.scripts,
     random: model.random,
+    typeOfRecord,
     find: (name) => model.find(name),
     ...change,
   };

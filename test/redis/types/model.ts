@@ -22,6 +22,7 @@ import {
   Simple,
 } from '../../../src/common/reply.ts';
 import { type Stamp, stamp } from '../../../src/common/time.ts';
+import { typeOfRecord } from '../../../src/redis/types/table.ts';
 import { interpreter } from '../../support/fakes/dispatcher-options.ts';
 import { ENCODING_LIMITS_PRESET } from '../../../src/redis/keyspace/encoding-limits.ts';
 import {
@@ -44,6 +45,7 @@ export class Model implements ReadView {
   now: Stamp = stamp(0);
   aheadMs = 0;
   readonly scripts: Scripts;
+  readonly typeOfRecord = typeOfRecord;
   random = prng(1);
   hasStringsOnly = false;
   recordBytes = 4_096;

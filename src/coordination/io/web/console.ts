@@ -20,7 +20,7 @@ import { decoderOf } from '../../../common/message/json.ts';
 import { bytesText } from '../../../common/text/amounts.ts';
 import { integer, list, optional, record, REFUSED, type Shape, text } from '../../../common/wire/shape.ts';
 import type { CommandNames } from '../../../redis/commands/command-names.ts';
-import { neverHeardOf } from '../../../redis/commands/errors.ts';
+import { neverHeardOf } from '../../../redis/commands/unknown.ts';
 import { splitInline } from '../../../redis/protocol/inline.ts';
 import { READ_ONLY, refusalOf, type Rules } from './console-rules.ts';
 import { cutReplies } from './cut-replies.ts';

@@ -3,7 +3,6 @@
  * have no type. HSCAN also takes `NOVALUES`, and ZSCAN `NOSCORES`.
  */
 import { Failure } from '../../../common/reply.ts';
-import { COLLECTION_TYPES } from '../../types/table.ts';
 import { echoing, notAnInteger, syntaxError } from '../errors.ts';
 import { ArgumentParser } from './argument-parser.ts';
 
@@ -22,10 +21,9 @@ const invalidCursor = new Failure('ERR invalid cursor');
 /** The default of Redis. */
 const COUNT = 10;
 
-const TYPES: readonly string[] = ['string', ...COLLECTION_TYPES.map(({ name }) => name)];
-
-export const scanOptionsOf = (args: readonly Buffer[]): ScanOptions | Failure =>
-  optionsOf(args.slice(1), 'scan');
+/** `types` are the names that the option TYPE accepts. */
+export const scanOptionsOf = (args: readonly Buffer[], types: readonly string[]): ScanOptions | Failure =>
+  optionsOf(args.slice(1), 'scan', types);
 
 /** Parses the options of HSCAN, SSCAN or ZSCAN. `words` begins with the cursor. */
 export const elementScanOptionsOf = (name: Buffer, words: readonly Buffer[]): ScanOptions | Failure =>
@@ -45,15 +43,19 @@ function takeNamesOnly(parser: ArgumentParser, command: string): boolean {
 }
 
 /** Returns the name as TYPE spells it. */
-function takeType(parser: ArgumentParser): string {
+function takeType(parser: ArgumentParser, types: readonly string[]): string {
   const typed = parser.text();
   const lower = typed.toLowerCase();
-  const type = TYPES.find((name) => name.toLowerCase() === lower);
+  const type = types.find((name) => name.toLowerCase() === lower);
   if (type === undefined) parser.fail(echoing(`ERR unknown type name '${typed}'`));
   return type ?? typed;
 }
 
-function optionsOf(words: readonly Buffer[], command: string): ScanOptions | Failure {
+function optionsOf(
+  words: readonly Buffer[],
+  command: string,
+  types: readonly string[] = [],
+): ScanOptions | Failure {
   const parser = new ArgumentParser(words);
   const cursor = parser.text();
   if (!/^\d{1,20}$/.test(cursor) || BigInt(cursor) >= 2n ** 64n) return invalidCursor;
@@ -63,7 +65,7 @@ function optionsOf(words: readonly Buffer[], command: string): ScanOptions | Fai
   let isNamesOnly = false;
   while (parser.hasMore) {
     if (parser.take('match', 1)) match = parser.text();
-    else if (command === 'scan' && parser.take('type', 1)) type = takeType(parser);
+    else if (command === 'scan' && parser.take('type', 1)) type = takeType(parser, types);
     else if (parser.take('count', 1)) count = parser.atLeast(1, syntaxError, notAnInteger);
     else isNamesOnly = takeNamesOnly(parser, command);
   }

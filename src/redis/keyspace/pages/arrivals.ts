@@ -13,8 +13,8 @@
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
-import type { TreeForm, Trees } from '../../types/descriptor.ts';
 import type { Element } from '../packed.ts';
+import type { TreeForm, Trees } from '../stored-type.ts';
 import type { Visited } from './items.ts';
 import { placesByName } from './names.ts';
 import { placesBy, reordered } from './reordered.ts';

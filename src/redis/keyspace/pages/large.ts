@@ -14,13 +14,12 @@ import { hasTimes, HEAD_BYTES, isOutgrown, isTable, markTable, putHead } from '.
 import { EMPTY } from '../../../common/util/empty.ts';
 import { putText, roomFor } from '../../../common/util/short-copy.ts';
 import type { Entry } from '../entry.ts';
+import type { Trees, StoredType } from '../stored-type.ts';
 import type { Visited } from './items.ts';
 import type { Pages } from './open-pages.ts';
 import { PAGE_ID_BYTES, type PageId } from './page.ts';
 import { type Lifetime, TimeIndex } from './time-index.ts';
 import { Tree } from './tree.ts';
-import type { Trees, TypeDescriptor } from '../../types/descriptor.ts';
-import { typeOfRecord } from '../../types/table.ts';
 import type { Packed } from '../packed.ts';
 import { DAMAGED } from '../refusal.ts';
 
@@ -71,17 +70,16 @@ export function rootsOf(record: Buffer): readonly PageId[] {
 }
 
 export interface Large extends Trees {
-  readonly type: TypeDescriptor;
+  readonly type: StoredType;
   isTable: boolean;
   readonly version: number;
   /** The insertion number for the next new element, cached once it has been computed (`arrivals.ts`). */
   nextArrival: number | undefined;
 }
 
-/** @throws Refusal if the collection is damaged. */
-export function largeIn(record: Buffer, pages: Pages): Large {
-  const type = typeOfRecord(record);
-  if (type === undefined) throw DAMAGED;
+/** @throws Refusal if the collection is damaged, or its type is unknown. */
+export function largeIn(type: StoredType | undefined, record: Buffer, pages: Pages): Large {
+  if (type === undefined || (hasTimes(record) && type.hasTimes !== true)) throw DAMAGED;
   const form = type.pages;
   const [root = '', indexRoot] = rootsOf(record);
   const size = sizeOfLarge(record);
@@ -114,7 +112,7 @@ export const arrivalsOf = ({ type, index }: Large): Tree | undefined =>
   type.keepsArrivals === undefined ? undefined : index;
 
 /** Converts a collection from a single record to B+ tree pages. Nothing is written until `save`. */
-export function planted(type: TypeDescriptor, record: Packed, pages: Pages, hasIndex = true): Large {
+export function planted(type: StoredType, record: Packed, pages: Pages, hasIndex = true): Large {
   const { elements, index } = type.pages;
   return {
     type,

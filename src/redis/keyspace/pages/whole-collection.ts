@@ -5,6 +5,8 @@ import { prng } from '../../../common/util/prng.ts';
 import type { Failure } from '../../../common/reply.ts';
 import type { Entry } from '../entry.ts';
 import { Refusal, TOO_MUCH } from '../refusal.ts';
+import type { TypeOfRecord } from '../stored-type.ts';
+import { isPagedString } from '../strings/pieces.ts';
 import { pagesOf } from './write-set-pages.ts';
 import { isHeavier, ItemsOn } from './items.ts';
 import { isLargeEntry, type Large, largeIn, listedOf, recordOf, timesOf, treesOf } from './large.ts';
@@ -12,7 +14,6 @@ import type { Pages } from './open-pages.ts';
 import { encodeContents } from '../record.ts';
 import { PART_BYTES_MAX } from '../../commands/limits.ts';
 import { pagedStringIn } from '../../types/string/paged-string.ts';
-import { isPagedString } from '../../types/string/paged-type.ts';
 
 /**
  * Encodes a range of a large collection, by default all of it, in the single-record format of small collections.
@@ -81,6 +82,7 @@ function wholePartOf(
   entry: Entry,
   { from, bytes, valueBytes = 0 }: WantedPart,
   find: (key: Key) => Entry | undefined,
+  typeOfRecord: TypeOfRecord,
 ): EntryPart {
   if (!isLargeEntry(entry)) return { entry, next: 0 };
   const pages = pagesOf({ find, random: prng(0), add: () => invariant(false, 'it is only read') });
@@ -88,7 +90,7 @@ function wholePartOf(
   // A string is returned as pieces only if it is too long for one record.
   if (string !== undefined && string.length <= Math.max(bytes, valueBytes, PART_BYTES_MAX))
     return { entry: { ...entry, value: string.slice(0, Infinity, Infinity), isCollection: false }, next: 0 };
-  const large = largeIn(entry.value, pages);
+  const large = largeIn(typeOfRecord(entry.value), entry.value, pages);
   const { size } = large.elements;
   let to = from;
   let left = bytes;

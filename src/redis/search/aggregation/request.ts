@@ -1,4 +1,5 @@
 /** The arguments of FT.AGGREGATE. The names of properties and the arguments of reducers are checked when the pipeline is built. */
+import type { SearchSettings } from '../../keyspace/configured.ts';
 import type { Definition } from '../definition/definition.ts';
 import { searchError, searchLimit, unsupported } from '../errors.ts';
 import { asciiLowerCaseOf } from '../expressions/functions/strings.ts';
@@ -14,7 +15,6 @@ import {
   readQueryOption,
   readQueryText,
 } from '../results/query-options.ts';
-import type { SearchSettings } from '../settings.ts';
 
 export interface SortKey {
   readonly name: string;

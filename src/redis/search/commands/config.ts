@@ -4,12 +4,13 @@
  */
 import { OK, Pairs, type Reply, Simple } from '../../../common/reply.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
+import type { SearchSettings } from '../../keyspace/configured.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
 import { commandIn, SETTINGS_KEY, store } from '../catalog.ts';
 import { searchError, unsupported } from '../errors.ts';
 import { DIALECT_MAX, FIXED_SEARCH_OPTIONS, SEARCH_OPTIONS, UNLIMITED } from '../options.ts';
-import { SEARCH_SETTINGS_PRESET, type SearchSettings } from '../settings.ts';
+import { SEARCH_SETTINGS_PRESET } from '../settings.ts';
 import { type Call, type SearchCommand, wordAt } from './call.ts';
 import { checkAccess } from './target.ts';
 

@@ -2,6 +2,7 @@
 import { nameOf, keyIn } from '../../../common/ids.ts';
 import type { Reply, Simple } from '../../../common/reply.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
+import type { SearchSettings } from '../../keyspace/configured.ts';
 import { type AllKeys, type Changed, bytesOfEffect } from '../../keyspace/entry.ts';
 import type { Indexes } from '../index/indexes.ts';
 import { Moment } from '../index/moment.ts';
@@ -9,7 +10,6 @@ import { covers } from '../index/prefix-tree.ts';
 import type { SearchIndex } from '../index/search-index.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { MemoryAccount } from '../../../common/memory/account.ts';
-import type { SearchSettings } from '../settings.ts';
 import { interimReply, interimIn } from '../steps.ts';
 import type { Work } from '../work.ts';
 import { type Call, type SearchHost, wordAt } from './call.ts';

@@ -11,12 +11,12 @@
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { databaseOf, type Key, nameOf, keyIn } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
+import type { SearchSettings } from '../../keyspace/configured.ts';
 import type { Changed, Entry } from '../../keyspace/entry.ts';
 import { isGone, lifetimeOf } from '../../keyspace/field-times.ts';
 import { isPast } from '../../keyspace/time.ts';
 import type { ReadView, WriteSet } from '../../keyspace/write-set.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
-import type { SearchSettings } from '../settings.ts';
 import type { Work } from '../work.ts';
 import type { Contents } from './contents.ts';
 import { documentOf, entryAt, isOfKeyType } from './documents.ts';

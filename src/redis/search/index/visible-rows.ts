@@ -5,10 +5,10 @@
  * they keep the rows of old versions, and gain new rows while a query is paused. So each query carries a bitmap of the
  * rows that are visible to it.
  */
+import type { SearchSettings } from '../../keyspace/configured.ts';
 import type { Definition } from '../definition/definition.ts';
 import type { SearchDocument } from '../document.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
-import type { SearchSettings } from '../settings.ts';
 
 /** Distinct row numbers in ascending order. The array may share memory with an index, so it must not be modified. */
 export type RowList = Uint32Array;

@@ -1,4 +1,5 @@
 /** Parses the options that FT.SEARCH and FT.AGGREGATE share, and builds the query request from them. */
+import type { SearchSettings } from '../../keyspace/configured.ts';
 import { type Definition, type TextField } from '../definition/definition.ts';
 import { languageNamed, refuseUnsupportedLanguage } from '../definition/languages.ts';
 import { searchError, searchLimit, unsupported } from '../errors.ts';
@@ -6,7 +7,6 @@ import type { MatchOptions } from '../matching/matches.ts';
 import { scorerNamed } from '../matching/scorers.ts';
 import { parseQuery } from '../query/parser.ts';
 import { type Query, childrenOf } from '../query/query.ts';
-import type { SearchSettings } from '../settings.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import type { Arguments } from './arguments.ts';
 import { flat } from '../../../common/util/add-to.ts';

@@ -1,9 +1,9 @@
 /** The arguments of FT.SEARCH. */
 import { KeyMap } from '../../../common/util/key-map.ts';
+import type { SearchSettings } from '../../keyspace/configured.ts';
 import { type Definition, fieldNamed } from '../definition/definition.ts';
 import { searchError, searchLimit, unsupported } from '../errors.ts';
 import type { Query } from '../query/query.ts';
-import type { SearchSettings } from '../settings.ts';
 import { Arguments } from './arguments.ts';
 import { readGeoFilter, readNumericFilter } from './filters.ts';
 import {

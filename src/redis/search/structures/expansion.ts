@@ -2,8 +2,8 @@
  * Expands a pattern into the words or tags that match it, subject to the MINPREFIX and MAXPREFIXEXPANSIONS settings.
  */
 import { matcherOf } from '../../commands/glob.ts';
+import type { SearchSettings } from '../../keyspace/configured.ts';
 import type { Pattern } from '../query/query.ts';
-import type { SearchSettings } from '../settings.ts';
 import type { Work } from '../work.ts';
 import type { Dictionary } from './dictionary.ts';
 import { searchLimit } from '../errors.ts';

@@ -3,6 +3,7 @@
  * data, and overrules them until the option is set to its default again.
  */
 import { invariant } from '../../../common/invariant.ts';
+import type { SearchSettings } from '../../keyspace/configured.ts';
 import {
   directiveValueOf,
   SEARCH_OPTIONS,
@@ -10,7 +11,7 @@ import {
   UNLIMITED,
   valueOfDirective,
 } from '../../search/options.ts';
-import { SEARCH_SETTINGS_PRESET, type SearchSettings } from '../../search/settings.ts';
+import { SEARCH_SETTINGS_PRESET } from '../../search/settings.ts';
 import { integer, type Reader } from './setting-values.ts';
 
 const byDirective: ReadonlyMap<string, SearchOption> = new Map(

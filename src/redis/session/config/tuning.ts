@@ -1,7 +1,7 @@
 /** The Redis settings that take effect on every kind of server, and their parsed form, `Tuning`. */
-import { TRACKED_MAX } from '../tracking/tracked-keys.ts';
 import { INTEGER_MAX } from '../../commands/parse/integer.ts';
 import { isWord } from '../../commands/parse/word.ts';
+import type { Configured } from '../../keyspace/configured.ts';
 import { events, INT_MAX, integer, oneOf, type Reader, size, yesOrNo } from './setting-values.ts';
 import { bytesOrPercent, outputLimits, outputLimitsIn, percentiles } from './tuning-values.ts';
 import { BUSY_THRESHOLD_MS } from '../../../common/busy.ts';
@@ -11,10 +11,12 @@ import {
   type EncodingLimits,
   type ListpackLimits,
 } from '../../keyspace/encoding-limits.ts';
-import type { Configured } from '../../keyspace/conditions.ts';
 import { FIRST_SETTINGS, MESSAGES_MAX, SECONDS_MAX } from '../../types/stream/producer-layout.ts';
 import { searchRows, searchSettingsOf } from './search-settings.ts';
 import type { ClientLimits, SizeLog } from '../../protocol/client-limits.ts';
+
+/** The default of `tracking-table-max-keys`. */
+export const TRACKED_MAX = 1_000_000;
 
 /** The setting that selects which keyspace notifications are sent. */
 export const EVENTS = 'notify-keyspace-events';

@@ -2,9 +2,7 @@
 import type { Key } from '../../../common/ids.ts';
 import { scaledToMemory } from '../../../common/memory/limits.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
-
-/** The default of `tracking-table-max-keys`. */
-export const TRACKED_MAX = 1_000_000;
+import { TRACKED_MAX } from '../config/tuning.ts';
 
 /** The table's approximate memory limit, whatever `tracking-table-max-keys` says. */
 const BYTES_MAX = 512 << 20;

@@ -9,6 +9,7 @@
  * | `CLIENT TRACKING ON`, `CLIENT CACHING` | a key may change right after the transaction has read it |
  * | `CONFIG SET` | keyspace events, encoding limits and the script time limit affect the commands on keys |
  */
+import type { Listening } from '../../../common/pubsub.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { isTracked, type Mark, markedBy, markOf } from '../../../common/mark.ts';
@@ -18,7 +19,6 @@ import { textOf } from '../../commands/errors.ts';
 import { matchesExactly } from '../../commands/glob.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import { commandOf, nameOf } from '../../commands/registry.ts';
-import type { Listening } from '../../pubsub/channels.ts';
 import { EarlySubscription } from '../../pubsub/early-subscription.ts';
 import { type Subscribers, SUBSCRIPTIONS_MAX } from '../../pubsub/subscribers.ts';
 import { isScript } from '../../scripting/script-words.ts';

@@ -18,8 +18,9 @@ import type { KeysQuestion, Question } from '../../commands/scatter-gather.ts';
 import { placeOfKey } from '../../keyspace/changed-keys.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { isGone } from '../../keyspace/field-times.ts';
-import { type AllKeys, type Entry, typeOf } from '../../keyspace/entry.ts';
+import type { AllKeys, Entry } from '../../keyspace/entry.ts';
 import { TOO_MANY_KEYS } from '../../keyspace/refusal.ts';
+import { typeOf } from '../collection.ts';
 import { Gathering } from '../gathering.ts';
 
 type Found = readonly [Key, Entry];

@@ -4,6 +4,7 @@
  *
  * RESTORE validates its arguments in the same order as Redis, because clients compare the errors.
  */
+import { isPagedString } from '../../keyspace/strings/pieces.ts';
 import { type Family, isLater } from '../../rdb/opening.ts';
 import { formatOfPayload, isIntact, payloadOf, valueIn } from '../../rdb/payload.ts';
 import { FLAWS } from '../../rdb/values/items.ts';
@@ -32,7 +33,6 @@ import { shiftedRecord } from '../collection.ts';
 import { storePieces } from '../string/in-place.ts';
 import { packedPayloadOf } from '../string/packed-payload.ts';
 import { pagedStringIn } from '../string/paged-string.ts';
-import { isPagedString } from '../string/paged-type.ts';
 import { typeOfRecord } from '../table.ts';
 import { isPast, NEVER } from '../../keyspace/time.ts';
 import { anyInstantOf, FORMS } from './expiry-time.ts';

@@ -4,7 +4,7 @@ import { Simple } from '../../../common/reply.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
-import { typeOf } from '../../keyspace/entry.ts';
+import { typeOf } from '../collection.ts';
 
 const NONE = new Simple('none');
 

@@ -81,7 +81,9 @@ const memory: Read = (args, data) => {
   const name = key(argument(args, 2));
   const found = data.entry(name);
   if (found === undefined) return undefined;
-  const onPages = isLargeEntry(found) ? pagesWeightOf(largeIn(found.value, data.pages), SAMPLES) : 0;
+  const onPages = isLargeEntry(found)
+    ? pagesWeightOf(largeIn(typeOfRecord(found.value), found.value, data.pages), SAMPLES)
+    : 0;
   return weightOf(data.keyOf(name), found) + onPages;
 };
 

@@ -140,7 +140,7 @@ const sort: Write = (args, writeSet) => {
   if (options.destination === undefined) return texts;
   const stored = texts.map((text) => text ?? EMPTY);
   writeSet.store(key(options.destination), {
-    type: List.type.name,
+    type: List.type,
     isOutgrown: false,
     texts: stored,
     scores: [],

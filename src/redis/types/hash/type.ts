@@ -12,7 +12,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { exceeds } from '../../keyspace/encoding-limits.ts';
 import { ARRIVALS, byArrival } from '../../keyspace/pages/arrivals.ts';
 import { byName, nameIn } from '../../keyspace/pages/names.ts';
-import { forEachTime, isOutgrown, PAIRS, TIMED_PAIRS } from '../../keyspace/record.ts';
+import { forEachTime, isOutgrown, PAIRS, TIMED_PAIRS, HASH_CODE } from '../../keyspace/record.ts';
 import { timeRowsOf } from '../../keyspace/pages/time-index.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import { batchesOf, inStoredOrder } from '../restore-commands.ts';
@@ -21,7 +21,7 @@ import { timedHashRdb } from './rdb-expiring.ts';
 import { hashRdb } from './rdb.ts';
 
 export const hashType: TypeDescriptor<'hash'> = {
-  code: 1,
+  code: HASH_CODE,
   layout: PAIRS,
   isUnique: true,
   outgrows: (size, text, { hash }) => exceeds(hash, size, text),

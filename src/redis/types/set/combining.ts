@@ -102,7 +102,7 @@ const storing =
     const sets = setsOf(args.slice(2), writeSet);
     const { encoding, members } = arrange(combine(sets), writeSet.encodingLimits, sets);
     writeSet.store(key(argument(args, 1)), {
-      type: MemberSet.type.name,
+      type: MemberSet.type,
       isOutgrown: encoding !== 'intset',
       isTable: encoding === 'hashtable' && writeSet.supports('set-encodings'),
       texts: members,

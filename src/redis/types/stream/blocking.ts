@@ -6,8 +6,7 @@
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { Failure, isList, type Reply } from '../../../common/reply.ts';
-import { mayAddElements } from '../../blocking/pops.ts';
-import type { BlockingRule } from '../../blocking/rule.ts';
+import { type BlockingRule, mayAddElements } from '../../blocking/rule.ts';
 import { argument } from '../../keyspace/data.ts';
 import { ID_MIN, idText, isSign } from './id.ts';
 import { readOptionsOf } from './read-options.ts';

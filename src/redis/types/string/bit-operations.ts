@@ -9,10 +9,10 @@ import { syntaxError } from '../../commands/errors.ts';
 import { PART_BYTES_MAX, wholeBytesMax } from '../../commands/limits.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { argument } from '../../keyspace/data.ts';
+import { isZeros, PIECE_BYTES } from '../../keyspace/strings/pieces.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { TOO_LITTLE_MEMORY } from '../../keyspace/refusal.ts';
 import { type Pieces, storePieces, stringAt } from './in-place.ts';
-import { isZeros, PIECE_BYTES } from './paged-type.ts';
 import { NO_BYTES, type StringBytes } from './string-bytes.ts';
 
 /** Combines two 32-bit words. */

@@ -15,8 +15,8 @@ import { Failure, Pairs, type Reply } from '../../../common/reply.ts';
 import { read, type Row } from '../../commands/row.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
+import { isPagedString } from '../../keyspace/strings/pieces.ts';
 import { stringIn } from './paged-string.ts';
-import { isPagedString } from './paged-type.ts';
 
 /**
  * The memory that Redis needs per pair of bytes. Redis refuses values whose table would exceed the maximum string

@@ -5,8 +5,8 @@ import { wrongArity } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { argument } from '../../keyspace/data.ts';
+import { isPagedString } from '../../keyspace/strings/pieces.ts';
 import type { Write } from '../../keyspace/write-set.ts';
-import { typeOf } from '../../keyspace/entry.ts';
 import { isMet, nextComparison } from './comparison.ts';
 
 const notAString = new Failure('ERR Key should be of string type if conditions are specified');
@@ -26,7 +26,7 @@ const delex: Write = (args, writeSet) => {
   const found = writeSet.entry(name);
   if (found === undefined) return 0;
   if (args.length === 4) {
-    if (typeOf(found) !== 'string') return notAString;
+    if (found.isCollection && !isPagedString(found)) return notAString;
     const comparison = nextComparison(new ArgumentParser(args, 2));
     if (comparison === undefined) return badCondition;
     if (!isMet(comparison, writeSet.get(name)?.value)) return 0;

@@ -8,13 +8,14 @@ import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { EARLIER_VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import type { Data } from '../../keyspace/data.ts';
+import { isPagedString } from '../../keyspace/strings/pieces.ts';
 import type { WriteSet, Entry } from '../../keyspace/write-set.ts';
 import { packedIn } from '../../keyspace/held.ts';
 import { planted } from '../../keyspace/pages/large.ts';
 import { Refusal, TOO_LARGE_YET, WRONG_TYPE } from '../../keyspace/refusal.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import { PagedString, pagedStringIn } from './paged-string.ts';
-import { isPagedString, pagedStringType } from './paged-type.ts';
+import { pagedStringType } from './paged-type.ts';
 import { PlainString, type StringBytes, type WritableString } from './string-bytes.ts';
 
 const TOO_LONG = new Refusal(new Failure('ERR string exceeds maximum allowed size (proto-max-bulk-len)'));

@@ -1,5 +1,5 @@
 /**
- * A long string that is stored as pieces in B+ tree pages (`paged-type.ts`). Reading or changing a byte range touches
+ * A long string that is stored as pieces in B+ tree pages (`pieces.ts`). Reading or changing a byte range touches
  * only the pieces in that range.
  */
 import { noteWork, draw } from '../../../common/memory/drawing.ts';
@@ -10,7 +10,14 @@ import type { Entry } from '../../keyspace/entry.ts';
 import { type Large, largeIn } from '../../keyspace/pages/large.ts';
 import type { Pages } from '../../keyspace/pages/open-pages.ts';
 import { TOO_LITTLE_MEMORY } from '../../keyspace/refusal.ts';
-import { isPagedString, isZeros, offsetOfPiece, PIECE_BYTES, pieceKeyOf } from './paged-type.ts';
+import {
+  STRING_PIECES,
+  isPagedString,
+  isZeros,
+  offsetOfPiece,
+  PIECE_BYTES,
+  pieceKeyOf,
+} from '../../keyspace/strings/pieces.ts';
 import type { WritableString } from './string-bytes.ts';
 
 export class PagedString implements WritableString {
@@ -83,7 +90,7 @@ export class PagedString implements WritableString {
 
 /** @throws Refusal if the stored string is damaged. */
 export const pagedStringIn = ({ value }: Entry, pages: Pages): PagedString =>
-  new PagedString(largeIn(value, pages));
+  new PagedString(largeIn(STRING_PIECES, value, pages));
 
 /**
  * Reassembles a paged string into an ordinary string entry.

@@ -1,39 +1,19 @@
-/**
- * How a long string is stored after a partial update: as a collection of numbered pieces, which clients never see.
- *
- *     pages    u32 number, up to 4,000 bytes …      sorted by number; piece n begins at byte 4,000 n
- *     record   the same                             only to transfer over 16 MiB between a slave and `piazza-client`
- *
- * Invariants
- *   1. Bytes that are not in any piece are zero.
- *   2. The last piece ends where the string ends.
- */
+/** The descriptor of paged strings (`keyspace/strings/pieces.ts`): how they are dumped and restored. */
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { roomFor } from '../../../common/util/short-copy.ts';
 import { type Contents, decodeContents, encodeContents, PAIRS } from '../../keyspace/record.ts';
+import {
+  PIECE_BYTES,
+  ZEROS,
+  isZeros,
+  pieceKeyOf,
+  offsetOfPiece,
+  STRING_PIECES,
+} from '../../keyspace/strings/pieces.ts';
 import { lengthOf, type RdbWriter } from '../../rdb/plain.ts';
-import type { KeyRecord } from '../../../common/key-record.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import type { RestoreCommand } from '../restore-commands.ts';
-
-/** The size of a piece, chosen so that a page with one piece fits into an LMDB page. */
-export const PIECE_BYTES = 4_000;
-
-const ZEROS = Buffer.alloc(PIECE_BYTES);
-
-export const isZeros = (piece: Buffer): boolean =>
-  ZEROS.compare(piece, 0, piece.length, 0, piece.length) === 0;
-
-/** The key of the piece that contains the byte at this offset. */
-export function pieceKeyOf(offset: number): Buffer {
-  const bytes = roomFor(4);
-  bytes.writeUInt32BE(Math.floor(offset / PIECE_BYTES));
-  return bytes;
-}
-
-export const offsetOfPiece = (pieceKey: Buffer): number => pieceKey.readUInt32BE() * PIECE_BYTES;
 
 type Piece = readonly [offset: number, bytes: Buffer];
 
@@ -113,28 +93,13 @@ function* restoreCommands(key: Buffer, part: Contents): Iterable<RestoreCommand>
 }
 
 export const pagedStringType: TypeDescriptor<'string'> = {
-  code: 6,
-  layout: PAIRS,
-  isUnique: true,
-  outgrows: undefined,
-  inOrder: undefined,
+  ...STRING_PIECES,
   name: 'string',
-  keepsEmpty: true,
   encodings: ['raw', 'raw'],
-  pages: {
-    elements: { width: 2, isSorted: true, elementsOf: (record) => record.elements() },
-    index: undefined,
-    isListedByIndex: false,
-    copies: 1,
-    decode: (page, place, texts) => texts.push(page.textAt(place), page.valueAt(place)),
-  },
   rdb: { readers: { redis: [], valkey: [] }, writer },
   restore: { count: 'STRLEN', commands: restoreCommands },
   featureOf: () => 'paged-strings',
 };
-
-export const isPagedString = ({ isCollection, value }: Pick<KeyRecord, 'isCollection' | 'value'>): boolean =>
-  isCollection === true && value[0] === pagedStringType.code;
 
 /**
  * The size of one part of a restore. It is only about a megabyte, because other clients wait while a slave writes it.

@@ -1,6 +1,6 @@
 /** A sorted set as commands see it. Members are ordered by score, then lexicographically. */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import type { Collection } from '../collection.ts';
+import type { NewCollection } from '../../keyspace/whole-values.ts';
 import type { Elements } from '../../keyspace/elements.ts';
 import { exceeds, type ListpackLimits } from '../../keyspace/encoding-limits.ts';
 import type { Held } from '../../keyspace/held.ts';
@@ -28,7 +28,7 @@ export interface Scored {
 }
 
 /** A new sorted set. `members` must already be sorted. */
-export function collectionOfScored(members: readonly Scored[], limits: ListpackLimits): Collection {
+export function collectionOfScored(members: readonly Scored[], limits: ListpackLimits): NewCollection {
   const texts: Buffer[] = [];
   const scores: number[] = [];
   for (const { member, score } of members) {
@@ -38,7 +38,7 @@ export function collectionOfScored(members: readonly Scored[], limits: ListpackL
     scores.push(score + 0);
   }
   const isOutgrown = texts.some((member) => exceeds(limits, texts.length, member));
-  return { type: sortedSetType.name, isOutgrown, texts, scores };
+  return { type: sortedSetType, isOutgrown, texts, scores };
 }
 
 const inRecord: ItemAt<Scored> = (record, place) => ({

@@ -9,6 +9,7 @@
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
+import { typeOfRecord } from '../../../redis/types/table.ts';
 import { takeStored } from '../../../storage/checks.ts';
 import { keyAbove, type RangeLimit, type StoredRecord } from '../../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
@@ -108,7 +109,12 @@ export class Salvage {
     const source = { store: this, id: this.#table.id };
     let from = 0;
     do {
-      const part = partOfEntry(entry, { from, bytes: SLICE.bytes }, (page) => storedPageAt(source, page));
+      const part = partOfEntry(
+        entry,
+        { from, bytes: SLICE.bytes },
+        (page) => storedPageAt(source, page),
+        typeOfRecord,
+      );
       if (part instanceof Failure) return false;
       from = part.next;
     } while (from > 0);

@@ -2,11 +2,12 @@
  * The gateway links that relay pub/sub messages during a rolling upgrade, while some server cannot yet use the direct
  * server-to-server mesh (`gateway/io/relay.ts`).
  */
+import type { Message } from '../../../common/pubsub.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { wrongArity } from '../../../redis/commands/errors.ts';
 import { encodeReply } from '../../../redis/protocol/writer.ts';
 import type { PubSub } from '../../../redis/pubsub/pubsub.ts';
-import type { Listener, Message } from '../../../redis/pubsub/channels.ts';
+import type { Listener } from '../../../redis/pubsub/channels.ts';
 import { messageOf, weightOf, wordsOf } from '../../../redis/pubsub/relayed.ts';
 
 export class Relays {

@@ -9,6 +9,7 @@ import { abandonment, pageKey } from '../../../../src/redis/keyspace/pages/write
 import { rootsAt } from '../../../../src/redis/keyspace/pages/large.ts';
 import { emptyPage, insertBranch } from '../../../../src/redis/keyspace/pages/page.ts';
 import { partOfEntry } from '../../../../src/redis/keyspace/pages/whole-collection.ts';
+import { typeOfRecord } from '../../../../src/redis/types/table.ts';
 import { rankOf } from '../../../../src/redis/types/zset/ranks.ts';
 import { argsOf, expectTalk, Model, textOf } from '../../types/model.ts';
 
@@ -88,7 +89,8 @@ describe('a sorted set of long members that begin alike', () => {
       for (const line of ['ZRANGE z 0 0', 'ZADD z 1 a', 'ZPOPMAX z', 'ZSCORE z a', 'DUMP z', 'COPY z y'])
         expect(textOf(model.answer(argsOf(line))), line).to.equal(DAMAGED);
       const entry = model.find(Z);
-      const part = entry && partOfEntry(entry, { from: 0, bytes: 1 }, (name) => model.find(name));
+      const part =
+        entry && partOfEntry(entry, { from: 0, bytes: 1 }, (name) => model.find(name), typeOfRecord);
       expect(part).to.be.instanceOf(Failure);
       expectTalk('DEL z → 1', model);
       sweep(model, rootsAt(entry));

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { decodeFromSlave, encodeControl } from '../../../../src/common/message/control-codec.ts';
 import { NAMES_MAX } from '../../../../src/common/message/usage.ts';
 import { Failure } from '../../../../src/common/reply.ts';
-import { unknownCommand } from '../../../../src/redis/commands/errors.ts';
+import { unknownCommand } from '../../../../src/redis/commands/unknown.ts';
 import { clientUsageOf } from '../../../../src/redis/session/info/client-usage.ts';
 import { CommandFigures } from '../../../../src/redis/session/info/command-figures.ts';
 import { USAGE } from '../../../support/fakes/usage.ts';

@@ -5,6 +5,7 @@ import type { Reply } from '../../../../src/common/reply.ts';
 import { changesOf } from '../../../../src/redis/commands/events.ts';
 import { commandOf, type CommandSpec, type Run, runOf } from '../../../../src/redis/commands/registry.ts';
 import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
+import { typeOfRecord } from '../../../../src/redis/types/table.ts';
 import { argsOf, Model } from '../model.ts';
 
 /** The stream `s` has the entries 1-0, 2-0 and so on. */
@@ -48,6 +49,6 @@ export function pagesReadBy(model: Model, line: string): number {
     return entry;
   };
   const { now, aheadMs, random } = model;
-  model.evaluate(runNamed(`${args[0]}`), args, new WriteSet({ find, now, aheadMs, random }));
+  model.evaluate(runNamed(`${args[0]}`), args, new WriteSet({ find, now, aheadMs, random, typeOfRecord }));
   return found.size;
 }

@@ -23,7 +23,7 @@ import { DOCUMENT_TOO_LARGE, WRONG_KEY_TYPE } from '../errors.ts';
 import { jsonType } from '../type.ts';
 import type { Layout } from './layouts.ts';
 import { type Node, nodeOf, rootOf } from './node.ts';
-import { outlineOf } from './outline.ts';
+import { outlineOf, type Outline } from './outline.ts';
 import { OutlineUpdate } from './outline-update.ts';
 import { PagedText, piecesOn, startsOf } from './paged-text.ts';
 import { DOCUMENT_BYTES_MAX, elementsOf, sizesFor, versionAfter } from './record.ts';
@@ -77,7 +77,7 @@ export class Document {
     this.name = name;
     this.#data = data;
     this.#expiresAt = expiresAt;
-    if (isLarge(value)) this.#large = largeIn(value, data.pages);
+    if (isLarge(value)) this.#large = largeIn(jsonType, value, data.pages);
     else this.#elements = decodeContents(jsonType.layout, value)?.texts ?? [];
     if ((this.#large?.elements.size ?? this.#elements.length) < 2) throw DAMAGED;
   }
@@ -125,7 +125,9 @@ export class Document {
   #findRoot(): Node {
     const version = this.#version().toString('latin1');
     if (version === '') return nodeOf(this.text());
-    const { starts, outline } = this.#data.layouts?.get(version) ?? this.#newLayout(version);
+    const layout = this.#data.layouts?.get(version) ?? this.#newLayout(version);
+    const { starts } = layout;
+    const outline = layout.outline as Outline | undefined; // Only this class fills the cache.
     if (this.#large === undefined) return nodeOf(this.text(), outline);
     return rootOf(new PagedText(this.#large.elements, starts), starts.at(-1) ?? 0, outline);
   }

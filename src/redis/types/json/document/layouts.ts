@@ -2,15 +2,15 @@
  * A slave's cache of the layouts of large JSON documents. Such a document is stored in pieces. Its layout says where
  * pieces and values begin, so that a command reads only the pieces that it needs.
  *
- * The cache key is the document's version, a digest of the text's history (`record.ts`). So a layout is never stale,
- * whatever is rolled back, copied or restored. A missing layout is simply rebuilt.
+ * The cache key is the document's version, a digest of the text's history (`json/document/record.ts`). So a layout is
+ * never stale, whatever is rolled back, copied or restored. A missing layout is simply rebuilt.
  */
-import type { Outline } from './outline.ts';
 
 export interface Layout {
   /** The offset of each piece, followed by the length of the text. */
   readonly starts: Uint32Array;
-  readonly outline: Outline | undefined;
+  /** The index of the document's values. Only its memory in bytes matters to the cache. */
+  readonly outline: { readonly weight: number } | undefined;
 }
 
 /** The size of the LRU cache of current layouts. The newest layout stays, however large it is. */
