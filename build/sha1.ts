@@ -1,4 +1,4 @@
-/** Stands in for `src/redis/lua/sha1.ts` in the browser. */
+/** Stands in for `src/common/util/sha1.ts` in the browser. */
 const BLOCK_BYTES = 64;
 
 const rotated = (word: number, by: number): number => (word << by) | (word >>> (32 - by));

@@ -1,4 +1,4 @@
-/** Stands in for `src/redis/types/xxh3.ts` in the browser, where no client asks for a digest. */
+/** Stands in for `src/common/util/xxh3.ts` in the browser, where no client asks for a digest. */
 export function xxh64(): bigint {
   throw new Error('the laboratory has no XXH3');
 }

@@ -184,12 +184,15 @@ describe('the house', () => {
       const known = [
         'src/common/reply.ts',
         'src/common/invariant.ts',
+        'src/common/libc/numbers.ts',
+        'src/common/libc/power.ts',
         'src/common/memory/drawing.ts',
         'src/common/memory/meter.ts',
         'src/common/progress.ts',
         'src/common/redis-version.ts',
         'src/common/util/add-to.ts',
         'src/common/util/hash.ts',
+        'src/common/util/sha1.ts',
         'src/common/util/short-copy.ts',
       ];
       expect(

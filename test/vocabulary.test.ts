@@ -8,7 +8,7 @@ import { commandNames } from '../src/cli/commands/index.ts';
 import { programs } from '../src/common/config/schema.ts';
 import { described } from '../src/common/config/setting-text.ts';
 import { faults, uncertainCauses } from '../src/common/fault.ts';
-import { piazzaSubcommands } from '../src/redis/commands/piazza/subcommands.ts';
+import { piazzaSubcommands } from '../src/redis/resp/piazza/subcommands.ts';
 import { commands } from '../src/redis/commands/registry.ts';
 import { mapCluster, stringWorld, told } from './cli/string-world.ts';
 

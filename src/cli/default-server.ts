@@ -6,7 +6,7 @@
  * password.
  */
 import { admin } from '../common/message/admin.ts';
-import { wrongArity } from '../redis/commands/errors.ts';
+import { wrongArity } from '../redis/resp/errors.ts';
 import { PiazzaError } from '../client/errors.ts';
 import { ConnectionError } from '../client/io/replies.ts';
 import { replyOf } from '../client/io/own-connection.ts';

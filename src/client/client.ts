@@ -11,7 +11,7 @@
 import { randomBytes } from 'node:crypto';
 import type { ConnectionOptions } from 'node:tls';
 
-import { DEFAULT_USER } from '../redis/users/user.ts';
+import { DEFAULT_USER } from '../redis/acl/user.ts';
 import {
   admin,
   type ClusterEvent,
@@ -27,7 +27,7 @@ import {
 } from '../common/message/admin.ts';
 import { type Address, parseRedisAddress } from '../common/address.ts';
 import { clientSettings } from '../common/config/client-settings.ts';
-import type { Entry } from '../redis/protocol/io/client-connection.ts';
+import type { Entry } from '../redis/resp/io/client-connection.ts';
 import { Numbered } from '../common/util/numbered.ts';
 import { type Prng, prng } from '../common/util/prng.ts';
 import { type Reply, Simple } from '../common/reply.ts';

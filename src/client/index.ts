@@ -26,8 +26,8 @@ export {
   UsageError,
 } from './errors.ts';
 export type { Purpose } from './retry.ts';
-export type { Collection } from '../redis/types/collection.ts';
-export type { CollectionType } from '../redis/types/table.ts';
+export type { Collection } from '../redis/datatypes/collection.ts';
+export type { CollectionType } from '../redis/datatypes/table.ts';
 export type { FoundKey, ScanPage, ScanRecord } from './scan-page.ts';
 export type {
   ClusterEvent,

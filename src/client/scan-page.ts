@@ -1,6 +1,6 @@
 /** Parses the reply to `PIAZZA SCAN`: a cursor, then a key, its value and its expiry time for each record. */
-import { type Collection, decodeCollection, encodeCollection } from '../redis/types/collection.ts';
-import { typeNamed } from '../redis/types/table.ts';
+import { type Collection, decodeCollection, encodeCollection } from '../redis/datatypes/collection.ts';
+import { typeNamed } from '../redis/datatypes/table.ts';
 import type { KeyRecord } from '../common/key-record.ts';
 import type { Reply } from '../common/reply.ts';
 import { EMPTY } from '../common/util/empty.ts';

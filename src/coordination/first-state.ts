@@ -1,6 +1,6 @@
 /** The coordinator's initial state: the contents of the journal, with no slave connected yet. */
-import { librariesFrom } from '../redis/scripting/libraries.ts';
-import { linesOf, openUsers, usersFrom } from '../redis/users/users.ts';
+import { librariesFrom } from '../redis/frontend/scripting/libraries.ts';
+import { linesOf, openUsers, usersFrom } from '../redis/acl/users.ts';
 import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant } from '../common/invariant.ts';
 import { Deque } from '../common/util/deque.ts';

@@ -8,7 +8,12 @@
 import { type Address, isAnyHost, isLoopback } from '../common/address.ts';
 import { traits } from '../common/replication.ts';
 import type { View } from '../common/view.ts';
-import { gatewaysOf, gatewayTopologyOf, ownerTopologyOf, type Topology } from '../redis/sentinel/topology.ts';
+import {
+  gatewaysOf,
+  gatewayTopologyOf,
+  ownerTopologyOf,
+  type Topology,
+} from '../redis/frontend/sentinel/topology.ts';
 
 /** What a coordination server knows about the cluster while a leader is reachable. */
 export interface Knowledge {

@@ -5,10 +5,10 @@
 import { encodeSpans, rounded, tracedIn } from '../common/message/trace.ts';
 import { Failure, type Reply } from '../common/reply.ts';
 import type { Clock } from '../common/runner.ts';
-import { crossSlot } from '../redis/commands/errors.ts';
+import { crossSlot } from '../redis/resp/errors.ts';
 import { notNumbered, numberedWriteIn } from '../redis/commands/piazza/once.ts';
 import { tracedSpecOf } from '../redis/commands/piazza/traced.ts';
-import type { Queued } from '../redis/session/transactions/transaction.ts';
+import type { Queued } from '../redis/frontend/transactions/transaction.ts';
 import { type TicketWrapper, completed, numbered } from './commands/tickets.ts';
 
 export interface PassingOn {

@@ -36,7 +36,7 @@ import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant, unreachable } from '../common/invariant.ts';
 import { after, instant, type Instant, LONG_AGO } from '../common/time.ts';
 import { ownerOf, type View } from '../common/view.ts';
-import { isNotice } from '../redis/blocking/link-words.ts';
+import { isNotice } from '../redis/frontend/blocking/link-words.ts';
 import { enterDbsize, hasMoves, isCount, loseCounts, onCount } from './scatter-gather/dbsize.ts';
 import {
   block,

@@ -2,7 +2,7 @@
  * How a gateway introduces itself to a slave. This is outside `io/` because the simulator uses it, and cannot load
  * sockets in a browser.
  */
-import { ORIGINS } from '../redis/protocol/users-errors.ts';
+import { ORIGINS } from '../redis/resp/users-errors.ts';
 import { REAL_NAMES } from '../redis/commands/command-names.ts';
 
 /** A gateway's identity, by which slaves recognize the writes that they have already done (protocol, E1). */

@@ -37,7 +37,7 @@ import type { Partition } from '../common/ids.ts';
 import { invariant } from '../common/invariant.ts';
 import { after, type Instant, later } from '../common/time.ts';
 import { ownerOf } from '../common/view.ts';
-import { encodeCommand } from '../redis/protocol/writer.ts';
+import { encodeCommand } from '../redis/resp/writer.ts';
 import { heardUpTo, noteHeard, takeUntold, tellAgain } from './heard.ts';
 import { mergePart } from './scatter-gather/merge.ts';
 import {

@@ -1,14 +1,14 @@
 /**
  * Fetches long replies in parts. The slave only announces such a reply, and the gateway requests its parts on the link
- * for large commands, so that ordinary commands do not wait behind them (`slave/serving/long-answers.ts`).
+ * for large commands, so that ordinary commands do not wait behind them (`slave/serving/reads/long-answers.ts`).
  */
 import { refusalIn } from '../common/fault.ts';
 import type { SlaveId } from '../common/ids.ts';
 import { Failure, type Reply } from '../common/reply.ts';
-import type { Ticket } from '../redis/protocol/answer-queue.ts';
+import type { Ticket } from '../redis/resp/answer-queue.ts';
 import { invalidReply } from '../redis/commands/scatter-gather.ts';
-import { decodeReply } from '../redis/protocol/scanner.ts';
-import { type AskPart, ReplyAssembly, type ListPart } from '../redis/session/reply-assembly.ts';
+import { decodeReply } from '../redis/resp/scanner.ts';
+import { type AskPart, ReplyAssembly, type ListPart } from '../redis/frontend/session/reply-assembly.ts';
 import type { ScatterGatherHost } from './commands/scatter-gather-runner.ts';
 import type { Routed } from './route.ts';
 

@@ -17,16 +17,16 @@
 import { ANSWER_BYTES_MAX, ANSWERS_MIN } from '../common/kept-answers.ts';
 import type { Reply } from '../common/reply.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
-import type { Ticket } from '../redis/protocol/answer-queue.ts';
-import { decodeReply } from '../redis/protocol/scanner.ts';
-import { weightOf } from '../redis/protocol/writer.ts';
+import type { Ticket } from '../redis/resp/answer-queue.ts';
+import { decodeReply } from '../redis/resp/scanner.ts';
+import { weightOf } from '../redis/resp/writer.ts';
 import { after } from './commands/tickets.ts';
 import { refusalOf } from './refusal.ts';
 import {
   suspend,
   type Suspendable,
   type SuspendedCommand,
-} from '../redis/protocol/suspension/suspended-command.ts';
+} from '../redis/resp/suspension/suspended-command.ts';
 
 /** The number of this gateway's unanswered commands whose replies need room in the partition's reply cache. */
 export interface KeptCount {

@@ -2,7 +2,7 @@
  * Parses the few forms of RESP2 that the gateway must look into. Everything else passes through as bytes.
  *
  * The functions return undefined for anything that does not have exactly the expected form. Each parses one complete
- * reply; `redis/protocol/scanner.ts` splits the stream into replies.
+ * reply; `redis/resp/scanner.ts` splits the stream into replies.
  */
 export interface Head {
   /** The announced length: bytes of a string or elements of an array; -1 for null. */

@@ -9,20 +9,20 @@
  * per command. Finding each partition's owner is left to the gateway's state machine.
  */
 import { carrying, type Extras } from '../redis/commands/piazza/elsewhere.ts';
-import { crossSlot } from '../redis/commands/errors.ts';
+import { crossSlot } from '../redis/resp/errors.ts';
 import { keysOf } from '../redis/commands/check.ts';
-import { partitionIn } from '../redis/commands/parse/place-words.ts';
+import { partitionIn } from '../redis/resp/parse/place-words.ts';
 import { type CommandSpec, isOnOnlyPartition } from '../redis/commands/registry.ts';
 import { refusalWithoutKeys } from '../redis/commands/run.ts';
 import { fault } from '../common/fault.ts';
 import { type Key, key, type Partition, partition, type SlaveId, slot as slotAt } from '../common/ids.ts';
 import { Failure } from '../common/reply.ts';
-import type { NamedText } from '../redis/scripting/script-book.ts';
-import { transactWords } from '../redis/session/transactions/transact-words.ts';
-import type { OwnerStep } from '../redis/session/transactions/transaction.ts';
+import type { NamedText } from '../redis/frontend/scripting/script-book.ts';
+import { transactWords } from '../redis/frontend/transactions/transact-words.ts';
+import type { OwnerStep } from '../redis/frontend/transactions/transaction.ts';
 import { areTogether, partitionOf, partitionOfKey, slotOf } from '../common/slot.ts';
-import type { Request } from '../redis/protocol/request.ts';
-import { encodeCommand } from '../redis/protocol/writer.ts';
+import type { Request } from '../redis/resp/request.ts';
+import { encodeCommand } from '../redis/resp/writer.ts';
 import { headOf } from './resp-head.ts';
 import { decodeCursor } from './scatter-gather/scan.ts';
 import { type RoutedPart, slotsOfWords, split } from './scatter-gather/split.ts';

@@ -12,10 +12,10 @@ import type { Stamp } from '../common/time.ts';
 import { keysOf } from '../redis/commands/check.ts';
 import type { CommandNames } from '../redis/commands/command-names.ts';
 import { WriteSet } from '../redis/keyspace/write-set.ts';
-import { nowhere } from '../redis/keyspace/nowhere.ts';
+import { nowhere } from '../redis/commands/nowhere.ts';
 import type { Part } from '../redis/commands/part.ts';
-import type { Interpreter } from '../redis/scripting/interpreter.ts';
-import type { NamedText, ScriptBook } from '../redis/scripting/script-book.ts';
+import type { Interpreter } from '../redis/frontend/scripting/interpreter.ts';
+import type { NamedText, ScriptBook } from '../redis/frontend/scripting/script-book.ts';
 import {
   functionIn,
   isReadOnly,
@@ -23,9 +23,9 @@ import {
   noScript,
   shaIn,
   withText,
-} from '../redis/scripting/script-words.ts';
-import type { User } from '../redis/users/rights.ts';
-import { OWN_CLIENT, SERVER } from '../redis/users/user.ts';
+} from '../redis/frontend/scripting/script-words.ts';
+import type { User } from '../redis/keyspace/rights.ts';
+import { OWN_CLIENT, SERVER } from '../redis/acl/user.ts';
 
 const EVALSHA = Buffer.from('EVALSHA');
 const EVALSHA_RO = Buffer.from('EVALSHA_RO');

@@ -9,8 +9,8 @@
  * between. Links preserve order, and this state ends with the link. So it does not matter which slave is at the other
  * end, or what its own script cache holds.
  */
-import type { NamedText } from '../redis/scripting/script-book.ts';
-import { encodeCommand } from '../redis/protocol/writer.ts';
+import type { NamedText } from '../redis/frontend/scripting/script-book.ts';
+import { encodeCommand } from '../redis/resp/writer.ts';
 import type { Link } from './state.ts';
 
 /** A slave keeps script texts of about this many times `largeBytes` (the size of a large command) per link: 4 MiB. */

@@ -19,7 +19,7 @@ import { type Brand, type Partition, partition, type SlaveId } from '../common/i
 import type { Reply } from '../common/reply.ts';
 import { type Instant, LONG_AGO } from '../common/time.ts';
 import type { View } from '../common/view.ts';
-import type { NamedText } from '../redis/scripting/script-book.ts';
+import type { NamedText } from '../redis/frontend/scripting/script-book.ts';
 
 export interface Config {
   readonly partitions: number;
@@ -274,7 +274,7 @@ export type Effect =
       readonly parts: readonly Buffer[];
       readonly commands: number;
     }
-  /** An owner's notice about blocked clients (`redis/blocking/link-words.ts`). */
+  /** An owner's notice about blocked clients (`redis/frontend/blocking/link-words.ts`). */
   | { readonly kind: 'notice'; readonly raw: Buffer }
   /**
    * These partitions have a new owner, or the link to the owner has broken. The waits of blocked clients may be lost.

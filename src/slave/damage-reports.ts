@@ -8,7 +8,7 @@
  */
 import type { Partition } from '../common/ids.ts';
 import type { DamageReport } from '../common/message/control.ts';
-import { hasLiveOthers } from './serving/damage-replies.ts';
+import { hasLiveOthers } from './serving/requests/damage-replies.ts';
 import { isMember } from './replication/replica.ts';
 import { replicasOf, type State } from './state.ts';
 

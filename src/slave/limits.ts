@@ -2,7 +2,7 @@
  * A slave's batch and queue limits. The simulation lowers them, since its short values and few clients would never
  * reach them.
  */
-import { RECORD_BYTES_MAX } from '../redis/commands/limits.ts';
+import { RECORD_BYTES_MAX } from '../common/limits.ts';
 
 export interface Limits {
   /** The size at which no more commands are added to a log entry, since the entry must fit in a frame. */
@@ -59,7 +59,7 @@ export interface Limits {
   readonly recordBytes: number;
   /**
    * A reply above `wholeElements` or `bytes` is sent in parts, limited by `elements` and `bytes`
-   * (`serving/long-answers.ts`).
+   * (`serving/reads/long-answers.ts`).
    */
   readonly answer: { readonly wholeElements: number; readonly elements: number; readonly bytes: number };
   /**

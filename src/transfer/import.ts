@@ -17,7 +17,7 @@ import { isPart, takesLarge } from './load/large-collection.ts';
 import { Loader } from './load/loader.ts';
 import { TOO_EARLY } from './misfits.ts';
 import { Progress } from './progress.ts';
-import type { CatalogItem } from '../redis/rdb/indexes/catalog-item.ts';
+import type { CatalogItem } from '../redis/dumps/indexes/catalog-item.ts';
 
 /**
  * The maximum number of `search` lines (definitions of search indexes and aliases) loaded together. They are batched

@@ -4,11 +4,11 @@
  *     3 arrays, 1 function library: "jobs", "mails", "todo", "mylib"
  */
 import { counted } from '../common/text/amounts.ts';
-import type { DumpRecord } from '../redis/rdb/reader.ts';
-import { isLacking } from '../redis/rdb/values/types.ts';
+import type { DumpRecord } from '../redis/dumps/reader.ts';
+import { isLacking } from '../redis/dumps/value-reader.ts';
 import { DATABASES_MAX } from '../common/ids.ts';
 import { quoted } from '../common/text/quoted.ts';
-import { KEY_BYTES_MAX } from '../redis/commands/limits.ts';
+import { KEY_BYTES_MAX } from '../common/limits.ts';
 
 const NAMES_MAX = 20;
 

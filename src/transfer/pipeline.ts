@@ -4,9 +4,9 @@
  */
 import { RefusedError } from '../client/errors.ts';
 import type { KeyRecord } from '../common/key-record.ts';
-import { isKnown } from '../redis/types/collection.ts';
+import { isKnown } from '../redis/datatypes/collection.ts';
 import type { Progress } from './progress.ts';
-import type { CatalogItem } from '../redis/rdb/indexes/catalog-item.ts';
+import type { CatalogItem } from '../redis/dumps/indexes/catalog-item.ts';
 
 /** Keys, or the search indexes that come before them. */
 export type Contents = readonly KeyRecord[] | { readonly catalog: readonly CatalogItem[] };

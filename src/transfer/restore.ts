@@ -7,12 +7,12 @@
  */
 import { counted } from '../common/text/amounts.ts';
 import { DumpError } from '../redis/rdb/dump-error.ts';
-import type { DumpRecord } from '../redis/rdb/reader.ts';
+import type { DumpRecord } from '../redis/dumps/reader.ts';
 import { quoted } from '../common/text/quoted.ts';
-import { matchesExactly } from '../redis/commands/glob.ts';
+import { matchesExactly } from '../common/glob/glob.ts';
 import type { Feature } from '../common/feature-version.ts';
-import { typeOfRecord } from '../redis/types/table.ts';
-import { SHORT_KEY_BYTES_MAX } from '../redis/commands/limits.ts';
+import { typeOfRecord } from '../redis/datatypes/table.ts';
+import { SHORT_KEY_BYTES_MAX } from '../common/limits.ts';
 import { UsageError } from '../client/errors.ts';
 import { nameOf } from './load/batches.ts';
 import { dumpComplaint, dumpRecords, newReader, usersIn } from './files/dump-file.ts';
@@ -37,7 +37,7 @@ import {
   VALUE_TOO_EARLY,
 } from './misfits.ts';
 import type { Context, KeptSource, Report } from './context.ts';
-import type { CatalogItem } from '../redis/rdb/indexes/catalog-item.ts';
+import type { CatalogItem } from '../redis/dumps/indexes/catalog-item.ts';
 import { fitting, withoutSkipped } from './indexes/fitness.ts';
 import { isIndex } from './indexes/differences.ts';
 

@@ -1,5 +1,5 @@
 /** The keys that `--skip` leaves out, and the search indexes of `--skip-index`. Patterns are those of KEYS, and are compared byte by byte. */
-import { matchesExactly } from '../redis/commands/glob.ts';
+import { matchesExactly } from '../common/glob/glob.ts';
 
 /** `key` is a latin1 string (one character per byte). */
 export type IsSkipped = (key: string) => boolean;

@@ -8,8 +8,8 @@ import { Redis } from 'ioredis';
 
 import { SLOTS } from '../../src/common/ids.ts';
 import { slotOf } from '../../src/common/slot.ts';
-import { ClientConnection } from '../../src/redis/protocol/io/client-connection.ts';
-import { SIGN } from '../../src/redis/protocol/scanner.ts';
+import { ClientConnection } from '../../src/redis/resp/io/client-connection.ts';
+import { SIGN } from '../../src/redis/resp/scanner.ts';
 import { HOST } from '../support/processes/cluster-processes.ts';
 import { pause } from '../support/processes/program.ts';
 import { percentile } from './open-load.ts';

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
-import { encodeCommand } from '../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../src/redis/resp/writer.ts';
 import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
 import { memoryOf } from '../support/processes/memory.ts';
 import { pause } from '../support/processes/program.ts';

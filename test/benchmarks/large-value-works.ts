@@ -1,7 +1,7 @@
 /** The works of `large-values.ts`. Each throws if an answer is wrong. Some need what the one before has stored. */
 import { Deque } from '../../src/common/util/deque.ts';
 import type { Address } from '../../src/common/address.ts';
-import { ClientConnection } from '../../src/redis/protocol/io/client-connection.ts';
+import { ClientConnection } from '../../src/redis/resp/io/client-connection.ts';
 
 export interface Scene {
   readonly value: Buffer;

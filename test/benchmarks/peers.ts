@@ -20,7 +20,7 @@
  */
 import { parseArgs } from 'node:util';
 
-import { encodeCommand } from '../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../src/redis/resp/writer.ts';
 import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
 import { processorMsOf } from '../support/processes/processor-time.ts';
 import { freePort } from '../support/processes/free-port.ts';

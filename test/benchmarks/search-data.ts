@@ -1,6 +1,6 @@
 /** The seeded documents and queries of `search.ts`. All are encoded before a clock starts, so that sending them costs little. */
 import { below, prng, type Prng } from '../../src/common/util/prng.ts';
-import { encodeCommand } from '../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../src/redis/resp/writer.ts';
 import type { Words } from '../support/clients/bulk-client.ts';
 
 export interface Batch {

@@ -1,6 +1,6 @@
 /** A server that `search.ts` measures, with the clients that ask it. */
 import type { Reply } from '../../src/common/reply.ts';
-import { decodeReply } from '../../src/redis/protocol/decoder.ts';
+import { decodeReply } from '../../src/redis/resp/decoder.ts';
 import { beginningOf, BulkClient } from '../support/clients/bulk-client.ts';
 import { memoryOf } from '../support/processes/memory.ts';
 import type { PiazzaServer } from '../support/processes/piazza-servers.ts';

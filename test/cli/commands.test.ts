@@ -2,10 +2,10 @@ import { Readable } from 'node:stream';
 
 import { expect } from 'chai';
 
-import { dumpOf } from '../../src/redis/scripting/library-dump.ts';
+import { dumpOf } from '../../src/redis/frontend/scripting/library-dump.ts';
 import { RefusedError, UnreachableError } from '../../src/client/errors.ts';
-import { decodeCollection } from '../../src/redis/types/collection.ts';
-import { valueIn } from '../../src/redis/rdb/payload.ts';
+import { decodeCollection } from '../../src/redis/datatypes/collection.ts';
+import { valueIn } from '../../src/redis/dumps/payload.ts';
 import { mapCluster, status, stringWorld, told } from './string-world.ts';
 
 describe('status --watch', () => {

@@ -5,7 +5,7 @@
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 
 import { Failure, type Reply } from '../../src/common/reply.ts';
-import { encodeReply } from '../../src/redis/protocol/writer.ts';
+import { encodeReply } from '../../src/redis/resp/writer.ts';
 
 export type Behaviour = (words: readonly string[]) => { readonly reply: Reply } | 'hang-up' | 'silence';
 

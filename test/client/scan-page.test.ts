@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { type Collection, encodeCollection } from '../../src/redis/types/collection.ts';
+import { type Collection, encodeCollection } from '../../src/redis/datatypes/collection.ts';
 import { scanPageOf } from '../../src/client/scan-page.ts';
 
 describe('a page of a scan', () => {

@@ -6,7 +6,7 @@
 import { expect } from 'chai';
 
 import type { CommandSpec } from '../../src/redis/commands/registry.ts';
-import { encodeCommand } from '../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../src/redis/resp/writer.ts';
 import { ALLOWANCES_A_TURN } from '../../src/slave/control/watchdog.ts';
 import { requestOf } from '../support/fakes/dispatcher-client.ts';
 import { DOCUMENT_COMMANDS, settingOf } from '../support/largest/documents.ts';

@@ -7,7 +7,7 @@
 import { join } from 'node:path';
 
 import { prng } from '../../src/common/util/prng.ts';
-import { randomCommands } from '../redis/types/random-commands.ts';
+import { randomCommands } from '../redis/datatypes/random-commands.ts';
 import { OldRedis } from '../support/moving/old-redis.ts';
 import { runClient, startClient } from '../support/moving/trial.ts';
 import { ClusterProcesses } from '../support/processes/cluster-processes.ts';

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 
 import { answerText, shownText, typedText } from '../../src/dashboard/answers.ts';
 import { bytesOf } from '../../src/dashboard/keys.ts';
-import { splitInline } from '../../src/redis/protocol/inline.ts';
+import { splitInline } from '../../src/redis/resp/inline.ts';
 
 describe('an answer for people', () => {
   it('looks as in redis-cli', () => {

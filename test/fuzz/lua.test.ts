@@ -6,7 +6,7 @@ import { scriptMeterOf } from '../../src/redis/lua/limits.ts';
 import { prng } from '../../src/common/util/prng.ts';
 import { Failure } from '../../src/common/reply.ts';
 import { compile } from '../../src/redis/lua/script.ts';
-import { encodeReply } from '../../src/redis/protocol/writer.ts';
+import { encodeReply } from '../../src/redis/resp/writer.ts';
 import answers from '../redis/lua/answers.json' with { type: 'json' };
 import { RandomScripts } from '../redis/lua/random-scripts.ts';
 import { limits, taskOf } from '../redis/lua/scene.ts';

@@ -2,9 +2,9 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { Double, Failure, Pairs, type Reply, Simple } from '../../src/common/reply.ts';
-import { decodeReply, ReplyScanner } from '../../src/redis/protocol/scanner.ts';
-import { type RequestLimits, RequestParser } from '../../src/redis/protocol/request.ts';
-import { encodeCommand, encodeReply } from '../../src/redis/protocol/writer.ts';
+import { decodeReply, ReplyScanner } from '../../src/redis/resp/scanner.ts';
+import { type RequestLimits, RequestParser } from '../../src/redis/resp/request.ts';
+import { encodeCommand, encodeReply } from '../../src/redis/resp/writer.ts';
 import { bytes, heardFrom, pieces, scannedFrom } from '../support/resp-bytes.ts';
 
 /** So small that a stream of a few hundred bytes meets each of them. */

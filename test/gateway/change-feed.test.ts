@@ -3,8 +3,8 @@ import { expect } from 'chai';
 import { type Key, keyIn, slaveId } from '../../src/common/ids.ts';
 import { Failure, type Reply } from '../../src/common/reply.ts';
 import { ChangeFeed } from '../../src/gateway/change-feed.ts';
-import { decodeReply } from '../../src/redis/protocol/scanner.ts';
-import { ChangeListeners } from '../../src/slave/serving/change-listeners.ts';
+import { decodeReply } from '../../src/redis/resp/scanner.ts';
+import { ChangeListeners } from '../../src/slave/serving/notifications/change-listeners.ts';
 
 const SLAVE = slaveId('s1');
 const [A, B] = ['a', 'b'] as Key[];

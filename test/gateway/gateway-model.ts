@@ -2,12 +2,12 @@
 import { expect } from 'chai';
 import { uncertain } from '../../src/common/fault.ts';
 import { partition } from '../../src/common/ids.ts';
-import { encodeReply } from '../../src/redis/protocol/writer.ts';
-import type { NamedText } from '../../src/redis/scripting/script-book.ts';
+import { encodeReply } from '../../src/redis/resp/writer.ts';
+import type { NamedText } from '../../src/redis/frontend/scripting/script-book.ts';
 import { stamp } from '../../src/common/time.ts';
 import type { View } from '../../src/common/view.ts';
 import { DedupTable } from '../../src/slave/log/dedup-table.ts';
-import { LinkOrder, type Ordered, OVERTAKEN, type Sender } from '../../src/slave/serving/link-order.ts';
+import { LinkOrder, type Ordered, OVERTAKEN, type Sender } from '../../src/slave/serving/links/link-order.ts';
 import {
   type AtFollower,
   CLIENTS,

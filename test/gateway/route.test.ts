@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { checkCommand } from '../../src/redis/commands/check.ts';
 import { Failure } from '../../src/common/reply.ts';
-import { encodeCommand } from '../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../src/redis/resp/writer.ts';
 import { route } from '../../src/gateway/route.ts';
 import { k0, k1, routed, settings, wanted } from '../support/fakes/gateway-world.ts';
 

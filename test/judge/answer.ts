@@ -1,7 +1,7 @@
 /** What a reply of the store is in a history: what a client hears that speaks RESP2. */
 import { Failure, type Reply, Simple } from '../../src/common/reply.ts';
-import { decodeReply } from '../../src/redis/protocol/scanner.ts';
-import { encodeReply } from '../../src/redis/protocol/writer.ts';
+import { decodeReply } from '../../src/redis/resp/scanner.ts';
+import { encodeReply } from '../../src/redis/resp/writer.ts';
 import type { Answer } from './history.ts';
 
 export function answerOf(reply: Reply): Answer {

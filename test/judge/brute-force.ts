@@ -3,7 +3,7 @@
  * operations without a time to live.
  */
 import type { Answer, Operation } from './history.ts';
-import { Model } from '../redis/types/model.ts';
+import { Model } from '../redis/datatypes/model.ts';
 import { interpreter } from '../support/fakes/dispatcher-options.ts';
 import { keysOf } from './command-facts.ts';
 import { perform } from './random-history.ts';

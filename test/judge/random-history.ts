@@ -6,7 +6,7 @@
  */
 import { below, prng, type Prng } from '../../src/common/util/prng.ts';
 import { stamp } from '../../src/common/time.ts';
-import { Model } from '../redis/types/model.ts';
+import { Model } from '../redis/datatypes/model.ts';
 import { answerOf } from './answer.ts';
 import type { Answer, Operation } from './history.ts';
 

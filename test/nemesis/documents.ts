@@ -7,8 +7,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { DumpReader } from '../../src/redis/rdb/reader.ts';
-import { decodeCollection } from '../../src/redis/types/collection.ts';
+import { DumpReader } from '../../src/redis/dumps/reader.ts';
+import { decodeCollection } from '../../src/redis/datatypes/collection.ts';
 import { archiveOutput, intervalsOf, startArchiver } from '../support/archive/programs.ts';
 import { pause, type Program, until } from '../support/processes/program.ts';
 import type { Cluster } from './cluster.ts';

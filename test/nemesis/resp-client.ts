@@ -9,7 +9,7 @@
  */
 import { connect, type Socket } from 'node:net';
 
-import { decodeReply, ReplyScanner } from '../../src/redis/protocol/scanner.ts';
+import { decodeReply, ReplyScanner } from '../../src/redis/resp/scanner.ts';
 import type { Address } from '../../src/common/address.ts';
 import { faults } from '../../src/common/fault.ts';
 import { answerOf } from '../judge/answer.ts';

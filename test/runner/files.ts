@@ -38,11 +38,11 @@ export const longUnitFiles: readonly string[] = [
   ...below('gateway', ['commands/hearing', 'direct/direct']),
   ...below('judge', ['linearizability-law']),
   ...below('redis', [
-    'commands/large-values',
+    'keyspace/gathering',
+    'keyspace/large-values',
     'keyspace/opened',
     'lua/limits',
     'lua/script',
-    'types/gathering',
   ]),
   ...below('simulation', [
     'archiving',

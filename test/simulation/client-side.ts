@@ -4,7 +4,7 @@
 import { Failure, type Reply } from '../../src/common/reply.ts';
 import { traits } from '../../src/common/replication.ts';
 import { partitionOf } from '../../src/common/slot.ts';
-import { noView } from '../../src/redis/commands/errors.ts';
+import { noView } from '../../src/redis/resp/errors.ts';
 import { answerOf } from '../judge/answer.ts';
 import { isRead, keysOf } from '../judge/command-facts.ts';
 import type { Cluster } from './cluster.ts';

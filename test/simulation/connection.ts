@@ -7,11 +7,11 @@
  * whoever judges it in the moment that the server gives it, which may be before it can leave.
  */
 import { Listing, type Reply } from '../../src/common/reply.ts';
-import type { Ticket } from '../../src/redis/protocol/answer-queue.ts';
-import type { Request } from '../../src/redis/protocol/request.ts';
-import { decodeReply, ReplyScanner } from '../../src/redis/protocol/scanner.ts';
-import { encodeCommand, encodeReply } from '../../src/redis/protocol/writer.ts';
-import type { DispatcherConnection } from '../../src/redis/session/dispatcher.ts';
+import type { Ticket } from '../../src/redis/resp/answer-queue.ts';
+import type { Request } from '../../src/redis/resp/request.ts';
+import { decodeReply, ReplyScanner } from '../../src/redis/resp/scanner.ts';
+import { encodeCommand, encodeReply } from '../../src/redis/resp/writer.ts';
+import type { DispatcherConnection } from '../../src/redis/frontend/session/dispatcher.ts';
 import type { Frame } from './packet-loss.ts';
 import type { World } from './world.ts';
 import type { Process } from './process.ts';

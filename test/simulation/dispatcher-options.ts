@@ -1,6 +1,6 @@
 /** What the dispatchers of simulated slaves and gateways are started with. */
 import type { WaveLimits } from '../../src/common/wave.ts';
-import type { DispatcherOptions } from '../../src/redis/session/role.ts';
+import type { DispatcherOptions } from '../../src/redis/frontend/session/role.ts';
 import type { SlaveOptions } from '../../src/slave/serving/commands/slave-commands.ts';
 import { dispatcherOptionsOf } from '../support/fakes/dispatcher-options.ts';
 import { clockOf, type Process } from './process.ts';

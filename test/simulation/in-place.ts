@@ -1,6 +1,6 @@
 /** Every other connection has its plain commands taken out of the bytes, as far as that goes. */
 import type { Input, Output } from '../../src/common/wire/in-place.ts';
-import { decodeReply } from '../../src/redis/protocol/scanner.ts';
+import { decodeReply } from '../../src/redis/resp/scanner.ts';
 import type { Connection } from './connection.ts';
 
 interface Taker {

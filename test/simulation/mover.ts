@@ -6,7 +6,7 @@
  */
 import type { Reply } from '../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../src/common/slot.ts';
-import { packedPieces } from '../../src/redis/session/transactions/packed-commands.ts';
+import { packedPieces } from '../../src/redis/frontend/transactions/packed-commands.ts';
 import type { Cluster } from './cluster.ts';
 
 export const MOVE_ID = 'one';

@@ -11,7 +11,7 @@ import { OK } from '../../src/common/reply.ts';
 import { slotsOf } from '../../src/common/slot.ts';
 import type { WriteSet, Effect } from '../../src/redis/keyspace/write-set.ts';
 import { isOpen, type Replica } from '../../src/slave/replication/replica.ts';
-import { Client, nobody } from '../../src/slave/serving/client.ts';
+import { Client, nobody } from '../../src/slave/serving/links/client.ts';
 import { snapshotPart } from '../../src/slave/tables/snapshot-part.ts';
 import type { Cluster } from './cluster.ts';
 import type { SlaveProcess } from './slave.ts';

@@ -13,8 +13,8 @@
 import { invariant } from '../../src/common/invariant.ts';
 import type { Replication } from '../../src/common/replication.ts';
 import { Failure, isList, type Reply } from '../../src/common/reply.ts';
-import { decodeReply } from '../../src/redis/protocol/decoder.ts';
-import { encodeReply } from '../../src/redis/protocol/writer.ts';
+import { decodeReply } from '../../src/redis/resp/decoder.ts';
+import { encodeReply } from '../../src/redis/resp/writer.ts';
 import type { Cluster } from './cluster.ts';
 import { MACHINES } from './machines.ts';
 import { type Caller, FAULTS, ThreeMachines } from './three-machines.ts';

@@ -7,7 +7,7 @@ import type { Instant } from '../../src/common/time.ts';
 import type { ClusterSettings } from '../../src/common/view.ts';
 import type { Routed } from '../../src/gateway/route.ts';
 import { commandOf } from '../../src/redis/commands/registry.ts';
-import type { LocalSlave } from '../../src/redis/session/local-slave.ts';
+import type { LocalSlave } from '../../src/redis/frontend/session/local-slave.ts';
 import type { Connection } from './connection.ts';
 import type { Coverage } from './coverage.ts';
 import { commandIn } from './databases.ts';

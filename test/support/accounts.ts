@@ -1,7 +1,7 @@
 /** Users with real passwords. */
-import { Accounts } from '../../src/redis/users/accounts.ts';
-import type { Users } from '../../src/redis/users/users.ts';
-import { passwords } from '../../src/redis/users/io/passwords.ts';
+import { Accounts } from '../../src/redis/acl/accounts.ts';
+import type { Users } from '../../src/redis/acl/users.ts';
+import { passwords } from '../../src/redis/acl/io/passwords.ts';
 
 export function accountsOf(users: Users, isProtected = false): Accounts {
   const accounts = new Accounts({ passwords, isProtected });

@@ -1,6 +1,6 @@
 /** Bytes of RESP for tests: as text, in pieces, and what a parser makes of them, in words. */
-import { ReplyScanner } from '../../src/redis/protocol/scanner.ts';
-import { type RequestLimits, RequestParser } from '../../src/redis/protocol/request.ts';
+import { ReplyScanner } from '../../src/redis/resp/scanner.ts';
+import { type RequestLimits, RequestParser } from '../../src/redis/resp/request.ts';
 
 /** One character a byte. */
 export const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');

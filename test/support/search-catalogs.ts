@@ -1,6 +1,6 @@
 /** Search indexes as they travel between stores. */
 import type { Reply } from '../../src/common/reply.ts';
-import { type CatalogItem, itemOf } from '../../src/redis/rdb/indexes/catalog-item.ts';
+import { type CatalogItem, itemOf } from '../../src/redis/dumps/indexes/catalog-item.ts';
 import { infoOf } from '../../src/redis/search/definition/info.ts';
 import { parseDefinition } from '../../src/redis/search/definition/parser.ts';
 import { commandOf } from '../../src/redis/search/definition/words.ts';

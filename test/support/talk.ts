@@ -1,6 +1,6 @@
 /** Random commands of a client, and random pieces in which they arrive. */
 import { below, type Prng } from '../../src/common/util/prng.ts';
-import { encodeCommand } from '../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../src/redis/resp/writer.ts';
 
 const COMMANDS = 200;
 

@@ -2,7 +2,7 @@
 import { slaveId, storeId } from '../../src/common/ids.ts';
 import type { Replication } from '../../src/common/replication.ts';
 import type { SlaveRecord, View } from '../../src/common/view.ts';
-import type { Instance, Topology } from '../../src/redis/sentinel/topology.ts';
+import type { Instance, Topology } from '../../src/redis/frontend/sentinel/topology.ts';
 import { viewOf } from './fakes/gateway-world.ts';
 
 /** `members`: of the only partition, such as `a b c`. `slaves`: all, with what is special about each. */

@@ -1,7 +1,7 @@
 /** Answers whose elements Redis gives in any order, because it keeps them in a hash table: some hashes and sorted sets, and what it gathers of sets. */
 import { Members, Pairs, type Reply } from '../../src/common/reply.ts';
-import { decodeReply } from '../../src/redis/protocol/decoder.ts';
-import { encodeReply } from '../../src/redis/protocol/writer.ts';
+import { decodeReply } from '../../src/redis/resp/decoder.ts';
+import { encodeReply } from '../../src/redis/resp/writer.ts';
 
 /** Of how many elements a row consists. */
 const widths: Readonly<Record<string, number>> = {

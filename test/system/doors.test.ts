@@ -7,7 +7,7 @@ import { expect } from 'chai';
 
 import { decodeStatus } from '../../src/common/message/admin.ts';
 import { dashboardFiles } from '../../src/coordination/io/web/dashboard-files.ts';
-import { piazzaSubcommands } from '../../src/redis/commands/piazza/subcommands.ts';
+import { piazzaSubcommands } from '../../src/redis/resp/piazza/subcommands.ts';
 import {
   answersOnlyProbe,
   type Caller,

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 
 import { expect } from 'chai';
 
-import { encodeCommand } from '../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../src/redis/resp/writer.ts';
 import { ClusterProcesses, HOST, type SlaveLocation } from '../support/processes/cluster-processes.ts';
 import { memoryOf } from '../support/processes/memory.ts';
 import { pause, until } from '../support/processes/program.ts';

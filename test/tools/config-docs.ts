@@ -7,7 +7,7 @@ import { programs } from '../../src/common/config/schema.ts';
 import { groups, optionOf, type Setting } from '../../src/common/config/setting.ts';
 import { described, NO_DEFAULT, presetText } from '../../src/common/config/setting-text.ts';
 import { PORT_MAX } from '../../src/common/address.ts';
-import { type Lifetime, namesWith } from '../../src/redis/session/config/all-settings.ts';
+import { type Lifetime, namesWith } from '../../src/redis/settings/all-settings.ts';
 
 const HEAD = `# Settings
 

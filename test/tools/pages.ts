@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 
 import { faults } from '../../src/common/fault.ts';
-import { isForClients, piazzaSubcommands, usageOf } from '../../src/redis/commands/piazza/subcommands.ts';
+import { isForClients, piazzaSubcommands, usageOf } from '../../src/redis/resp/piazza/subcommands.ts';
 import { commandRows, differenceRows } from './compatibility.ts';
 import { configPage } from './config-docs.ts';
 

@@ -8,7 +8,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 
-import { sha1 } from '../../src/redis/lua/sha1.ts';
+import { sha1 } from '../../src/common/util/sha1.ts';
 import { ARGS, KEYS } from '../redis/lua/scene.ts';
 import { connected, startValkey } from '../support/processes/real-redis.ts';
 import { RedisConnection } from '../support/clients/redis-connection.ts';

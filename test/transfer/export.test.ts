@@ -4,7 +4,12 @@ import { recordOfFound, scanPageOf } from '../../src/client/scan-page.ts';
 import type { Sink } from '../../src/transfer/context.ts';
 import { ExportOutput } from '../../src/transfer/files/export-output.ts';
 import { parseRecord, partText } from '../../src/transfer/files/ndjson.ts';
-import { DELICATE, documentParts, documentRecord, textOfSize } from '../redis/types/json/document-records.ts';
+import {
+  DELICATE,
+  documentParts,
+  documentRecord,
+  textOfSize,
+} from '../redis/datatypes/json/document-records.ts';
 
 const ABOUT = { key: Buffer.from('doc'), isCollection: true, expiresAtMs: undefined, database: 0 };
 

@@ -3,11 +3,11 @@ import { expect } from 'chai';
 
 import { key } from '../../src/common/ids.ts';
 import { commandOf } from '../../src/redis/commands/registry.ts';
-import { payloadOf } from '../../src/redis/rdb/payload.ts';
+import { payloadOf } from '../../src/redis/dumps/payload.ts';
 import { isInexact } from '../../src/transfer/apply/inexact.ts';
 import { commandsOf } from '../../src/transfer/apply/record-commands.ts';
 import { replacementOf } from '../../src/transfer/scan/replacing.ts';
-import { documentRecord, textOfSize } from '../redis/types/json/document-records.ts';
+import { documentRecord, textOfSize } from '../redis/datatypes/json/document-records.ts';
 
 const ABOUT = { key: Buffer.from('doc'), isCollection: true, expiresAtMs: undefined, database: 0 };
 

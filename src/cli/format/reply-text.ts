@@ -8,7 +8,7 @@
  */
 import { quoted } from '../../common/text/quoted.ts';
 import { Double, Encoded, Failure, Pairs, PerProtocol, type Reply, Simple } from '../../common/reply.ts';
-import { elementsOf } from '../../redis/protocol/writer.ts';
+import { elementsOf } from '../../redis/resp/writer.ts';
 import { isUtf8 } from '../../common/io/plain-text.ts';
 
 /** The text has no newline at the end. */

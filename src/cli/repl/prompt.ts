@@ -12,7 +12,7 @@
  */
 import { clientSettings } from '../../common/config/client-settings.ts';
 import { variableOf } from '../../common/config/setting.ts';
-import { splitInline } from '../../redis/protocol/inline.ts';
+import { splitInline } from '../../redis/resp/inline.ts';
 import { PiazzaError } from '../../client/errors.ts';
 import { commandNames } from '../commands/index.ts';
 import { withServer } from '../default-server.ts';

@@ -3,7 +3,7 @@
  * which the prompt can complete. Most of it comes from the command registry, and from the table of `PIAZZA`.
  */
 import { facts } from '../../redis/commands/facts.ts';
-import { piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
+import { piazzaSubcommandOf } from '../../redis/resp/piazza/subcommands.ts';
 import { commandOf, commands, subcommandOf } from '../../redis/commands/registry.ts';
 
 /** Commands whose replies continue until the user interrupts them. */

@@ -14,9 +14,9 @@
 import { Deque } from '../../common/util/deque.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { Reply } from '../../common/reply.ts';
-import { ClientConnection, type Entry } from '../../redis/protocol/io/client-connection.ts';
-import { decodeReply } from '../../redis/protocol/scanner.ts';
-import { encodeCommand } from '../../redis/protocol/writer.ts';
+import { ClientConnection, type Entry } from '../../redis/resp/io/client-connection.ts';
+import { decodeReply } from '../../redis/resp/scanner.ts';
+import { encodeCommand } from '../../redis/resp/writer.ts';
 import type { Address } from '../../common/address.ts';
 import type { Words } from '../words.ts';
 

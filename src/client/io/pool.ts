@@ -6,7 +6,7 @@
  * closed.
  */
 import { type Address, formatAddress } from '../../common/address.ts';
-import type { Entry } from '../../redis/protocol/io/client-connection.ts';
+import type { Entry } from '../../redis/resp/io/client-connection.ts';
 import { Connection } from './connection.ts';
 
 /**

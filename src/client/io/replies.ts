@@ -5,9 +5,9 @@
 import type { Address } from '../../common/address.ts';
 import { Deque } from '../../common/util/deque.ts';
 import type { Reply } from '../../common/reply.ts';
-import { ClientConnection, type Entry } from '../../redis/protocol/io/client-connection.ts';
-import { decodeReply } from '../../redis/protocol/scanner.ts';
-import { encodeCommand } from '../../redis/protocol/writer.ts';
+import { ClientConnection, type Entry } from '../../redis/resp/io/client-connection.ts';
+import { decodeReply } from '../../redis/resp/scanner.ts';
+import { encodeCommand } from '../../redis/resp/writer.ts';
 import { UnreachableError } from '../errors.ts';
 import type { Words } from '../words.ts';
 

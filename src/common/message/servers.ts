@@ -56,7 +56,7 @@ export interface ServerHello extends ServerPorts {
   /** Omitted if the sender has no zone, and by the previous release. */
   readonly zone?: string | undefined;
   /**
-   * The name of the sender's gateway in the pub/sub mesh (`redis/pubsub/mesh.ts`). Omitted by the previous release, and
+   * The name of the sender's gateway in the pub/sub mesh (`redis/mesh/mesh.ts`). Omitted by the previous release, and
    * if a slave runs in the same process.
    */
   readonly meshName?: string | undefined;

@@ -21,9 +21,9 @@ import { orderErrorOf } from '../../common/message/order-errors.ts';
 import { flag, list, oneOf, optional, REFUSED, text, union } from '../../common/wire/shape.ts';
 import { USERS_BYTES_MAX } from '../../common/message/control.ts';
 import { maxmemoryChange, maxmemoryEdit } from '../../common/maxmemory.ts';
-import { piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
-import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
-import type { UsersChange } from '../../redis/users/change.ts';
+import { piazzaSubcommandOf } from '../../redis/resp/piazza/subcommands.ts';
+import type { LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
+import type { UsersChange } from '../../redis/acl/change.ts';
 import type { Refusal, SharedOrder } from '../membership/order.ts';
 
 const word = text(USERS_BYTES_MAX);

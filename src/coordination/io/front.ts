@@ -27,16 +27,16 @@ import type { FromSlave } from '../../common/message/control.ts';
 import type { UsersStep } from '../../common/users-notes.ts';
 import { type ClusterFacts, type Gateway, isServedAlike } from '../../gateway/io/port.ts';
 import { serveGateway } from '../../gateway/io/gateway-server.ts';
-import type { ClientTls } from '../../redis/protocol/io/client-tls.ts';
-import { clientsMax } from '../../redis/protocol/io/open-files.ts';
-import { messageOf as publishedIn } from '../../redis/pubsub/relayed.ts';
-import type { InfoSection } from '../../redis/session/info/info.ts';
-import type { Interpreter } from '../../redis/scripting/interpreter.ts';
-import { type LibrariesChange, repeatable } from '../../redis/scripting/libraries.ts';
-import { Settings } from '../../redis/session/config/settings.ts';
-import type { Accounts } from '../../redis/users/accounts.ts';
-import type { UsersRequest } from '../../redis/users/change.ts';
-import { linesOf, usersFrom } from '../../redis/users/users.ts';
+import type { ClientTls } from '../../redis/frontend/connections/io/client-tls.ts';
+import { clientsMax } from '../../redis/frontend/connections/io/open-files.ts';
+import { messageOf as publishedIn } from '../../redis/frontend/pubsub/relayed.ts';
+import type { InfoSection } from '../../redis/frontend/info/info.ts';
+import type { Interpreter } from '../../redis/frontend/scripting/interpreter.ts';
+import { type LibrariesChange, repeatable } from '../../redis/frontend/scripting/libraries.ts';
+import { Settings } from '../../redis/settings/settings.ts';
+import type { Accounts } from '../../redis/acl/accounts.ts';
+import type { UsersRequest } from '../../redis/acl/change.ts';
+import { linesOf, usersFrom } from '../../redis/acl/users.ts';
 import type { Refusal, SharedOrder } from '../membership/order.ts';
 import { answerTimeoutMsOf } from '../state.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
@@ -56,8 +56,8 @@ import type { Observer } from './observer.ts';
 import { Sentinels } from './sentinels.ts';
 import { UsersFiles } from '../settings/io/users-files.ts';
 import type { UsersRecord } from '../journal.ts';
-import type { DatasetState } from '../../redis/session/dataset-state.ts';
-import { followLoglevel, loglevelFor } from '../../redis/session/config/loglevel.ts';
+import type { DatasetState } from '../../redis/frontend/session/dataset-state.ts';
+import { followLoglevel, loglevelFor } from '../../redis/settings/loglevel.ts';
 
 /** The cluster as clients see it. */
 export interface Shown {

@@ -42,7 +42,7 @@ import {
 } from '../../common/maxmemory.ts';
 import { optionsAt, withMaxmemoryOptions } from '../settings/maxmemory.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
-import { linesOf, openUsers } from '../../redis/users/users.ts';
+import { linesOf, openUsers } from '../../redis/acl/users.ts';
 import { usersBy } from '../settings/merged-users.ts';
 import {
   headChange,

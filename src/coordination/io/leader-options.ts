@@ -6,7 +6,7 @@ import type { Log } from '../../common/io/log.ts';
 import type { ServerPorts } from '../../common/message/servers.ts';
 import type { Usage } from '../../common/message/usage.ts';
 import type { Reply } from '../../common/reply.ts';
-import type { InfoSection } from '../../redis/session/info/info.ts';
+import type { InfoSection } from '../../redis/frontend/info/info.ts';
 import type { UsersRecord } from '../journal.ts';
 import type { ControlLinks } from './control-links.ts';
 import type { JournalDirectory } from './journal-store.ts';

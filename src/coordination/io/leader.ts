@@ -41,7 +41,7 @@ import { StartJournals } from './start-journals.ts';
 import { addressOf, ownPlaceOf } from './own-address.ts';
 import { TroubleWarning } from './trouble-warning.ts';
 import type { Declarer } from '../settings/io/users-files.ts';
-import type { Users } from '../../redis/users/users.ts';
+import type { Users } from '../../redis/acl/users.ts';
 import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
 import { isAlone } from '../leading/company.ts';
 

@@ -13,9 +13,9 @@ import type { View } from '../../common/view.ts';
 import { dialListOf } from '../../gateway/dial-list.ts';
 import { MeshLinks } from '../../gateway/io/mesh-links.ts';
 import { Relay } from '../../gateway/io/relay.ts';
-import { pubsubAlone } from '../../redis/pubsub/alone.ts';
-import type { PubSub, PubSubOptions } from '../../redis/pubsub/pubsub.ts';
-import { wordsOf } from '../../redis/pubsub/relayed.ts';
+import { pubsubAlone } from '../../redis/frontend/pubsub/alone.ts';
+import type { PubSub, PubSubOptions } from '../../redis/frontend/pubsub/pubsub.ts';
+import { wordsOf } from '../../redis/frontend/pubsub/relayed.ts';
 import type { Leader } from './leader.ts';
 
 interface MessagesOptions extends Pick<PubSubOptions, 'book' | 'settings'> {

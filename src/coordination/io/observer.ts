@@ -5,15 +5,15 @@
  * tests poll many times a second. The observer changes nothing itself: it passes admin commands to the coordinator.
  */
 import { Kept } from '../reporting/kept.ts';
-import { textOf, wrongArity } from '../../redis/commands/errors.ts';
-import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
+import { textOf, wrongArity } from '../../redis/resp/errors.ts';
+import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/resp/piazza/subcommands.ts';
 import {
   evictionSections,
   type InfoSection,
   type KeyCount,
   keyspaceSection,
   withExpiring,
-} from '../../redis/session/info/info.ts';
+} from '../../redis/frontend/info/info.ts';
 import { keyRangesOf } from '../../redis/commands/cluster/key-ranges.ts';
 import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
 import { slaveId } from '../../common/ids.ts';

@@ -11,10 +11,10 @@ import { orderErrorOf } from '../../common/message/order-errors.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import type { View } from '../../common/view.ts';
 import type { Gateway, GatewayCallbacks } from '../../gateway/io/port.ts';
-import type { ClientTls } from '../../redis/protocol/io/client-tls.ts';
-import { type SentinelPort, serveSentinel } from '../../redis/sentinel/io/sentinel-port.ts';
-import { Sentinel } from '../../redis/sentinel/sentinel.ts';
-import type { Topology } from '../../redis/sentinel/topology.ts';
+import type { ClientTls } from '../../redis/frontend/connections/io/client-tls.ts';
+import { type SentinelPort, serveSentinel } from '../../redis/frontend/sentinel/io/sentinel-port.ts';
+import { Sentinel } from '../../redis/frontend/sentinel/sentinel.ts';
+import type { Topology } from '../../redis/frontend/sentinel/topology.ts';
 import { IN_PROGRESS, NO_FOLLOWER } from '../membership/transfer.ts';
 import {
   gatewaySentinelTopologyOf,
@@ -24,8 +24,8 @@ import {
 } from '../sentinel-topology.ts';
 import { refusalIn, TRANSFER } from './forwarded-requests.ts';
 import type { Leader } from './leader.ts';
-import type { Accounts } from '../../redis/users/accounts.ts';
-import { isTrusted } from '../../redis/sentinel/trust.ts';
+import type { Accounts } from '../../redis/acl/accounts.ts';
+import { isTrusted } from '../../redis/frontend/sentinel/trust.ts';
 
 interface SentinelsOptions {
   readonly config: CoordinationConfig;

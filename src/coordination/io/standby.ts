@@ -13,8 +13,8 @@ import { LEADER_GONE } from '../../common/message/order-errors.ts';
 import { LONG_AGO } from '../../common/time.ts';
 import { changeView, type View, viewOf } from '../../common/view.ts';
 import type { UsersRecord } from '../journal.ts';
-import type { InfoSection } from '../../redis/session/info/info.ts';
-import { decodeReply } from '../../redis/protocol/scanner.ts';
+import type { InfoSection } from '../../redis/frontend/info/info.ts';
+import { decodeReply } from '../../redis/resp/scanner.ts';
 
 /** The maximum number of forwarded requests that wait for an answer. */
 const FORWARDED_REQUESTS_MAX = 1_000;

@@ -19,8 +19,8 @@ import {
   type ToServer,
 } from '../../common/message/servers.ts';
 import { changeBetween, type View, wireOf } from '../../common/view.ts';
-import type { InfoSection } from '../../redis/session/info/info.ts';
-import { encodeReply } from '../../redis/protocol/writer.ts';
+import type { InfoSection } from '../../redis/frontend/info/info.ts';
+import { encodeReply } from '../../redis/resp/writer.ts';
 import { usersMessageOf, type UsersRecord } from '../journal.ts';
 import { type SharedOrder, unconfirmedText } from '../membership/order.ts';
 import type { LinkId } from '../state.ts';

@@ -22,7 +22,7 @@ import {
 import type { OrderedStore } from '../../common/store/ordered-store.ts';
 import { clusterIn, type Journal, type UsersRecord } from '../journal.ts';
 import { journalIn, journalOfStart, markOfOptions, type StartJournal } from './journal-store.ts';
-import { isOpen, linesOf, type Users, usersFrom } from '../../redis/users/users.ts';
+import { isOpen, linesOf, type Users, usersFrom } from '../../redis/acl/users.ts';
 import { type Declared, settled } from '../settings/declared-users.ts';
 import { newsOfUsers } from '../settings/users-news.ts';
 import { HeardDeclarations } from '../settings/io/declarations.ts';

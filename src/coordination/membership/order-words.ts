@@ -3,7 +3,7 @@
  *
  * Only the syntax is checked here. The coordinator checks whether the slave exists and whether the partitions are lost.
  */
-import { wrongArity } from '../../redis/commands/errors.ts';
+import { wrongArity } from '../../redis/resp/errors.ts';
 import { isName, partition, type Partition, slaveId } from '../../common/ids.ts';
 import { admin } from '../../common/message/admin.ts';
 import { decodeArchiveReport } from '../../common/message/archive.ts';

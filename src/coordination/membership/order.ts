@@ -1,7 +1,7 @@
 /** The types of admin commands ("orders") that the coordinator runs. */
-import type { Libraries, LibrariesChange } from '../../redis/scripting/libraries.ts';
-import type { UsersChange } from '../../redis/users/change.ts';
-import type { Users } from '../../redis/users/users.ts';
+import type { Libraries, LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
+import type { UsersChange } from '../../redis/acl/change.ts';
+import type { Users } from '../../redis/acl/users.ts';
 import type { DumpLoad } from '../../common/dump-load.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { ArchiveReport } from '../../common/message/archive.ts';

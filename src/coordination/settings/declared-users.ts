@@ -11,9 +11,9 @@
  */
 import type { UsersStatus } from '../../common/message/admin.ts';
 import type { DeclaredLines, DeclaredUsers } from '../../common/message/servers.ts';
-import type { User } from '../../redis/users/rights.ts';
-import { DEFAULT_USER, userWith } from '../../redis/users/user.ts';
-import { isOpen, openUsers, type Users } from '../../redis/users/users.ts';
+import type { User } from '../../redis/keyspace/rights.ts';
+import { DEFAULT_USER, userWith } from '../../redis/acl/user.ts';
+import { isOpen, openUsers, type Users } from '../../redis/acl/users.ts';
 import {
   type Configured,
   type Declaration,

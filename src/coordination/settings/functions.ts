@@ -1,7 +1,11 @@
 /** Applies changes to the cluster's function libraries (L9). */
 import { versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import { Failure } from '../../common/reply.ts';
-import { changedLibraries, type LibrariesChange, libraryNameIn } from '../../redis/scripting/libraries.ts';
+import {
+  changedLibraries,
+  type LibrariesChange,
+  libraryNameIn,
+} from '../../redis/frontend/scripting/libraries.ts';
 import type { State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';
 import { tooEarly } from './too-early.ts';

@@ -15,7 +15,7 @@ import {
   NO_MAXMEMORY,
   type SettledOptions,
 } from '../../common/maxmemory.ts';
-import { linesOf, openUsers } from '../../redis/users/users.ts';
+import { linesOf, openUsers } from '../../redis/acl/users.ts';
 import type { AskedMaxmemory, UsersRecord } from '../journal.ts';
 import type { Shared } from '../membership/order.ts';
 import { note, type State } from '../state.ts';

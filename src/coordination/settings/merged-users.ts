@@ -5,13 +5,13 @@
  * file gives it. If the files have no password in common, all of their passwords are valid.
  */
 import type { DeclaredUsers } from '../../common/message/servers.ts';
-import { changedUsers } from '../../redis/users/change.ts';
-import { fullLinesOf } from '../../redis/users/declared-lines.ts';
-import type { Rules, User } from '../../redis/users/rights.ts';
-import { Mistake } from '../../redis/users/rules.ts';
-import { sharedRights } from '../../redis/users/stricter.ts';
-import { DEFAULT_USER, userWith } from '../../redis/users/user.ts';
-import { linesOf, openUsers, type Users, usersFrom } from '../../redis/users/users.ts';
+import { changedUsers } from '../../redis/acl/change.ts';
+import { fullLinesOf } from '../../redis/acl/declared-lines.ts';
+import type { Rules, User } from '../../redis/keyspace/rights.ts';
+import { Mistake } from '../../redis/acl/rules.ts';
+import { sharedRights } from '../../redis/acl/stricter.ts';
+import { DEFAULT_USER, userWith } from '../../redis/acl/user.ts';
+import { linesOf, openUsers, type Users, usersFrom } from '../../redis/acl/users.ts';
 import { areAlike } from './users-edit.ts';
 
 type Login = Pick<Rules, 'isOpen' | 'passwords'>;

@@ -4,7 +4,7 @@
  *
  * An unreachable slave keeps using the old record until it registers again, or is declared dead and stops serving.
  */
-import { linesOf } from '../../redis/users/users.ts';
+import { linesOf } from '../../redis/acl/users.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { usersChange, usersMessageOf, type UsersRecord } from '../journal.ts';
 import { sendTo, type State } from '../state.ts';

@@ -4,10 +4,10 @@
  *
  * A *login* is one thing that lets a client in, as text: `NAME HASH`, `NAME nopass` or `NAME on`.
  */
-import type { Rules, User } from '../../redis/users/rights.ts';
-import { sharedRights } from '../../redis/users/stricter.ts';
-import { selectorText, userWith } from '../../redis/users/user.ts';
-import type { Users } from '../../redis/users/users.ts';
+import type { Rules, User } from '../../redis/keyspace/rights.ts';
+import { sharedRights } from '../../redis/acl/stricter.ts';
+import { selectorText, userWith } from '../../redis/acl/user.ts';
+import type { Users } from '../../redis/acl/users.ts';
 
 export interface Edit {
   readonly before: Users;

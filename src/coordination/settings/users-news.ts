@@ -1,6 +1,6 @@
 /** The log messages about user changes that come from the servers' config files. They never contain a password. */
 import { differingPhrase, SAVE_ADVICE, outdatedText } from '../../status/text/users-text.ts';
-import { isOpen, type Users } from '../../redis/users/users.ts';
+import { isOpen, type Users } from '../../redis/acl/users.ts';
 import { type Declared, usersStatusOf } from './declared-users.ts';
 import type { Phrase } from '../../common/text/phrase.ts';
 

@@ -1,7 +1,7 @@
 /** Applies changes to the cluster's users, from ACL commands or from the servers' config files (S1, S4). */
-import { changedUsers, type UsersChange } from '../../redis/users/change.ts';
-import { Mistake } from '../../redis/users/rules.ts';
-import type { Users } from '../../redis/users/users.ts';
+import { changedUsers, type UsersChange } from '../../redis/acl/change.ts';
+import { Mistake } from '../../redis/acl/rules.ts';
+import type { Users } from '../../redis/acl/users.ts';
 import { supports } from '../../common/feature-version.ts';
 import { note, noteSeldom, type State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';

@@ -5,13 +5,13 @@
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { orderErrorOf } from '../../common/message/order-errors.ts';
 import { TextSet } from '../../common/util/text-set.ts';
-import type { Libraries } from '../../redis/scripting/libraries.ts';
-import type { DispatcherConnection } from '../../redis/session/dispatcher.ts';
-import { answerElsewhere, librariesOrderIn } from '../../redis/session/functions.ts';
-import type { Accounts } from '../../redis/users/accounts.ts';
-import { notHere, usersRequestIn } from '../../redis/users/change.ts';
+import type { Libraries } from '../../redis/frontend/scripting/libraries.ts';
+import type { DispatcherConnection } from '../../redis/frontend/session/dispatcher.ts';
+import { answerElsewhere, librariesOrderIn } from '../../redis/frontend/session/functions.ts';
+import type { Accounts } from '../../redis/acl/accounts.ts';
+import { notHere, usersRequestIn } from '../../redis/acl/change.ts';
 import type { GatewayHost } from './gateway-host.ts';
-import { suspendUntilReply } from '../../redis/protocol/suspension/suspended-command.ts';
+import { suspendUntilReply } from '../../redis/resp/suspension/suspended-command.ts';
 
 interface Asked {
   readonly connection: DispatcherConnection;

@@ -2,24 +2,24 @@
  * Encodes commands on keys, scripts and transactions for their slaves, and hands them to the gateway's state machine,
  * batch by batch.
  */
-import { crossSlot } from '../../redis/commands/errors.ts';
+import { crossSlot } from '../../redis/resp/errors.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import { fault } from '../../common/fault.ts';
 import { type Feature, versionHas, featureVersionOf, supports } from '../../common/feature-version.ts';
 import type { Numbered } from '../../common/util/numbered.ts';
 import { Failure } from '../../common/reply.ts';
-import type { Ticket } from '../../redis/protocol/answer-queue.ts';
-import type { Request } from '../../redis/protocol/request.ts';
-import { encodeCommand } from '../../redis/protocol/writer.ts';
-import { isScript } from '../../redis/scripting/script-words.ts';
+import type { Ticket } from '../../redis/resp/answer-queue.ts';
+import type { Request } from '../../redis/resp/request.ts';
+import { encodeCommand } from '../../redis/resp/writer.ts';
+import { isScript } from '../../redis/frontend/scripting/script-words.ts';
 import {
   type Client,
   type DispatcherConnection as Connection,
   type DispatcherOptions,
   type Finish,
   type Dispatcher,
-} from '../../redis/session/dispatcher.ts';
-import type { OwnerStep, Queued } from '../../redis/session/transactions/transaction.ts';
+} from '../../redis/frontend/session/dispatcher.ts';
+import type { OwnerStep, Queued } from '../../redis/frontend/transactions/transaction.ts';
 import type { View } from '../../common/view.ts';
 import type { PassingOn } from '../carried.ts';
 import type { Asker } from '../direct/direct.ts';

@@ -5,9 +5,9 @@ import type { Reply } from '../../common/reply.ts';
 import type { Happening } from '../../common/runner.ts';
 import type { Answerer } from '../../redis/commands/cluster/cluster-commands.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
-import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
-import type { DispatcherConnection as Connection } from '../../redis/session/dispatcher.ts';
-import type { UsersRequest } from '../../redis/users/change.ts';
+import type { LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
+import type { DispatcherConnection as Connection } from '../../redis/frontend/session/dispatcher.ts';
+import type { UsersRequest } from '../../redis/acl/change.ts';
 import type { Input } from '../gateway.ts';
 
 /** Learns from the slaves which keys change. */

@@ -4,13 +4,13 @@
 import type { SlaveId } from '../../common/ids.ts';
 import { type KeyChange, RAN } from '../../common/key-change.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
-import type { Ticket } from '../../redis/protocol/answer-queue.ts';
-import { asksForChanges, type Subscribers } from '../../redis/pubsub/subscribers.ts';
-import type { DispatcherConnection } from '../../redis/session/dispatcher.ts';
-import type { Origin } from '../../redis/session/tracking/tracking.ts';
+import type { Ticket } from '../../redis/resp/answer-queue.ts';
+import { asksForChanges, type Subscribers } from '../../redis/frontend/pubsub/subscribers.ts';
+import type { DispatcherConnection } from '../../redis/frontend/session/dispatcher.ts';
+import type { Origin } from '../../redis/frontend/tracking/tracking.ts';
 import type { ChangeRelay } from './gateway-host.ts';
 import { type Expected, ReportedAnswers } from './reported-answers.ts';
-import { SuspendedCommand } from '../../redis/protocol/suspension/suspended-command.ts';
+import { SuspendedCommand } from '../../redis/resp/suspension/suspended-command.ts';
 
 export class Hearing {
   readonly #relay: ChangeRelay;

@@ -1,15 +1,16 @@
 /**
  * The gateway's blocked clients, which wait at the owners of their keys (protocol, W13 to W15).
  *
- * The gateway sends the owner these commands (`redis/blocking/link-words.ts`): BLOCK starts a wait, UNBLOCK cancels it,
- * and UNBLOCKALL cancels all waits. An owner that serves a wait sends a numbered reply, a *delivery*. DELIVERED asks
- * for the last delivery's number, which shows whether any delivery is missing.
+ * The gateway sends the owner these commands (`redis/frontend/blocking/link-words.ts`): BLOCK starts a wait, UNBLOCK
+ * cancels it, and UNBLOCKALL cancels all waits. An owner that serves a wait sends a numbered reply, a *delivery*.
+ * DELIVERED asks for the last delivery's number, which shows whether any delivery is missing.
  *
  *     BLOCK ─► it waits ─┬─► a delivery: its outcome
  *                        ├─► withdrawn ─► UNBLOCK, DELIVERED ─► no delivery is missing: nil
  *                        └─► the link breaks, the owner changes or has dropped waiters ─► UNBLOCKALL ─► nil, as above
  *
- * After nil the client blocks again, under a new id, if it still wants to (`redis/blocking/blocked-clients.ts`).
+ * After nil the client blocks again, under a new id, if it still wants to
+ * (`redis/frontend/blocking/blocked-clients.ts`).
  *
  * Invariant: a wait ends with nil only once the owner can no longer serve it, and all deliveries (replies to served
  * waits) sent so far have arrived.
@@ -18,9 +19,9 @@ import { isLostPartition, uncertain } from '../../common/fault.ts';
 import type { Partition } from '../../common/ids.ts';
 import { Failure, isList, NO_LIST, type Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
-import { decodeNotice, deliveredIn, type Notice } from '../../redis/blocking/link-words.ts';
-import { firstAnswerOf, type Wait } from '../../redis/blocking/wait.ts';
-import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import { decodeNotice, deliveredIn, type Notice } from '../../redis/frontend/blocking/link-words.ts';
+import { firstAnswerOf, type Wait } from '../../redis/frontend/blocking/wait.ts';
+import type { Ticket } from '../../redis/resp/answer-queue.ts';
 import { isUncertain } from '../refusal.ts';
 
 export interface WaitsHost {

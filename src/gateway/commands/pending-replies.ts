@@ -2,12 +2,12 @@
  * The commands that wait for a slave's reply. Passes each reply on to the command's ticket (the handle through which
  * its client is answered), and counts the error replies.
  */
-import { SIGN } from '../../redis/protocol/sign.ts';
-import { usersErrorIn } from '../../redis/protocol/users-errors.ts';
+import { SIGN } from '../../redis/resp/sign.ts';
+import { usersErrorIn } from '../../redis/resp/users-errors.ts';
 import { causeOf, type UncertainReason } from '../../common/fault.ts';
 import { Numbered } from '../../common/util/numbered.ts';
 import { Failure, NO_LIST } from '../../common/reply.ts';
-import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import type { Ticket } from '../../redis/resp/answer-queue.ts';
 import type { GatewayHost } from './gateway-host.ts';
 import { causeIn, codeOf, isError, namingCause } from '../refusal.ts';
 import type { Forward } from '../state.ts';

@@ -1,12 +1,12 @@
 /**
- * The `PIAZZA` subcommands that the gateway handles itself (`redis/commands/piazza/subcommands.ts`). All other
+ * The `PIAZZA` subcommands that the gateway handles itself (`redis/resp/piazza/subcommands.ts`). All other
  * subcommands are passed to the leader of the coordination servers.
  */
 import { databasesWithKeys, type ScatterGather } from '../../redis/commands/scatter-gather.ts';
-import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
+import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/resp/piazza/subcommands.ts';
 import { type Batch, batchIn, clearingIn } from '../../redis/commands/piazza/batch.ts';
-import { noView, syntaxError, textOf, wrongArity } from '../../redis/commands/errors.ts';
-import { isWord } from '../../redis/commands/parse/word.ts';
+import { noView, syntaxError, textOf, wrongArity } from '../../redis/resp/errors.ts';
+import { isWord } from '../../redis/resp/parse/word.ts';
 import { checkCommand } from '../../redis/commands/check.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { fault } from '../../common/fault.ts';
@@ -15,21 +15,21 @@ import { archiveViewOf } from '../../common/message/archive.ts';
 import type { View } from '../../common/view.ts';
 import { Failure } from '../../common/reply.ts';
 import { mismatchText } from '../../common/move.ts';
-import { encodeCommand } from '../../redis/protocol/writer.ts';
-import { isScript } from '../../redis/scripting/script-words.ts';
+import { encodeCommand } from '../../redis/resp/writer.ts';
+import { isScript } from '../../redis/frontend/scripting/script-words.ts';
 import type {
   DispatcherConnection as Connection,
   DispatcherOptions,
-} from '../../redis/session/dispatcher.ts';
-import { readOnlyReplica } from '../../redis/session/standalone.ts';
-import type { Queued } from '../../redis/session/transactions/transaction.ts';
-import { isLibrariesChange } from '../../redis/session/functions.ts';
+} from '../../redis/frontend/session/dispatcher.ts';
+import { readOnlyReplica } from '../../redis/frontend/session/standalone.ts';
+import type { Queued } from '../../redis/frontend/transactions/transaction.ts';
+import { isLibrariesChange } from '../../redis/frontend/session/functions.ts';
 import { type Carried, numberedCommandIn, type PassingOn, tracedCommandIn } from '../carried.ts';
 import type { GatewayHost } from './gateway-host.ts';
 import { route, type Routed, routeScan, routeSnapshot } from '../route.ts';
 import type { TicketWrapper } from './tickets.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
-import type { Request } from '../../redis/protocol/request.ts';
+import type { Request } from '../../redis/resp/request.ts';
 
 /**
  * The size limit of a command for the leader. The arguments are sent as JSON, on the link that also carries the

@@ -9,12 +9,12 @@
  */
 import type { Mark } from '../../common/mark.ts';
 import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
-import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import type { Ticket } from '../../redis/resp/answer-queue.ts';
 import { isError } from '../refusal.ts';
 import { isNull } from './pending-replies.ts';
 import { hasNotStarted } from '../../redis/search/steps.ts';
-import { decodeReply } from '../../redis/protocol/scanner.ts';
-import { SIGN } from '../../redis/protocol/sign.ts';
+import { decodeReply } from '../../redis/resp/scanner.ts';
+import { SIGN } from '../../redis/resp/sign.ts';
 
 interface Host {
   /** Returns true if all reports that slaves have sent have arrived. Otherwise calls `then` once they have. */

@@ -4,8 +4,8 @@
  */
 import type { ScatterGather } from '../../redis/commands/scatter-gather.ts';
 import type { Reply } from '../../common/reply.ts';
-import type { Ticket } from '../../redis/protocol/answer-queue.ts';
-import { decodeReply } from '../../redis/protocol/scanner.ts';
+import type { Ticket } from '../../redis/resp/answer-queue.ts';
+import { decodeReply } from '../../redis/resp/scanner.ts';
 import { commandOf } from '../scatter-gather/questions.ts';
 import type { Routed } from '../route.ts';
 

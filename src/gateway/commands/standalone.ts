@@ -1,6 +1,6 @@
 /** The master and the replicas that a gateway reports when it poses as a standalone Redis. */
 import type { View } from '../../common/view.ts';
-import type { Standalone } from '../../redis/session/standalone.ts';
+import type { Standalone } from '../../redis/frontend/session/standalone.ts';
 
 /** The addresses of master and replicas in a `piazza-server` cluster, where clients connect to the slaves' ports. */
 export function machinesIn(view: View | undefined): Standalone {

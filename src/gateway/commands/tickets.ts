@@ -1,11 +1,11 @@
 /** Wrappers for tickets (the callbacks that deliver a reply to a client), which observe or transform the reply. */
-import { usersErrorIn } from '../../redis/protocol/users-errors.ts';
-import type { Finish } from '../../redis/session/dispatcher.ts';
+import { usersErrorIn } from '../../redis/resp/users-errors.ts';
+import type { Finish } from '../../redis/frontend/session/dispatcher.ts';
 import type { Reply } from '../../common/reply.ts';
-import type { Ticket } from '../../redis/protocol/answer-queue.ts';
-import { withEncodedElements } from '../../redis/protocol/encoded-elements.ts';
-import { decodeReply } from '../../redis/protocol/scanner.ts';
-import type { Protocol } from '../../redis/protocol/writer.ts';
+import type { Ticket } from '../../redis/resp/answer-queue.ts';
+import { withEncodedElements } from '../../redis/resp/encoded-elements.ts';
+import { decodeReply } from '../../redis/resp/scanner.ts';
+import type { Protocol } from '../../redis/resp/writer.ts';
 import { forNumbering, isError } from '../refusal.ts';
 
 export type TicketWrapper = (ticket: Ticket) => Ticket;

@@ -2,8 +2,8 @@
 import { invariant } from '../../common/invariant.ts';
 import type { Input, Output } from '../../common/wire/in-place.ts';
 import { commandOf, type CommandSpec } from '../../redis/commands/registry.ts';
-import type { DispatcherConnection } from '../../redis/session/dispatcher.ts';
-import type { LocalReads, LocalSlave } from '../../redis/session/local-slave.ts';
+import type { DispatcherConnection } from '../../redis/frontend/session/dispatcher.ts';
+import type { LocalReads, LocalSlave } from '../../redis/frontend/session/local-slave.ts';
 import type { GatewayCommands } from '../commands/gateway-commands.ts';
 
 interface Connection extends DispatcherConnection {

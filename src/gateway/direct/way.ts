@@ -5,11 +5,11 @@
 import { causeOf } from '../../common/fault.ts';
 import { slot } from '../../common/ids.ts';
 import { Failure, OK } from '../../common/reply.ts';
-import { isFlush } from '../../redis/types/generic/flush.ts';
+import { isFlush } from '../../redis/commands/generic/flush.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
-import type { Ticket } from '../../redis/protocol/answer-queue.ts';
-import type { DispatcherConnection, Finish } from '../../redis/session/dispatcher.ts';
-import type { OwnerStep, Queued, Transaction } from '../../redis/session/transactions/transaction.ts';
+import type { Ticket } from '../../redis/resp/answer-queue.ts';
+import type { DispatcherConnection, Finish } from '../../redis/frontend/session/dispatcher.ts';
+import type { OwnerStep, Queued, Transaction } from '../../redis/frontend/transactions/transaction.ts';
 import { Direct, type DirectHost, type Need, type Work } from './direct.ts';
 import { type KeptCount, OpenReads } from '../open-reads.ts';
 import type { Routed } from '../route.ts';

@@ -6,7 +6,7 @@
 import type { SlaveId } from '../../common/ids.ts';
 import { idleClock } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
-import { decodeReply } from '../../redis/protocol/scanner.ts';
+import { decodeReply } from '../../redis/resp/scanner.ts';
 import { type ChangeEvents, ChangeFeed } from '../change-feed.ts';
 import type { DialAddress } from '../dial-list.ts';
 import { CHANGES_GREETING } from '../listening.ts';

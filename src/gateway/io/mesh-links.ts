@@ -1,11 +1,11 @@
 /**
- * The I/O layer of the pub/sub mesh (`redis/pubsub/mesh.ts`): dials the client ports of all other servers that this
+ * The I/O layer of the pub/sub mesh (`redis/mesh/mesh.ts`): dials the client ports of all other servers that this
  * process knows.
  *
  *     a slave     dials the other slaves of its view
  *     a gateway   of a coordination server dials all slaves, and the other such gateways
  *
- * Links that others open arrive at the dispatcher (`redis/pubsub/accepted-link.ts`).
+ * Links that others open arrive at the dispatcher (`redis/frontend/pubsub/accepted-link.ts`).
  */
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -18,13 +18,13 @@ import type { Log } from '../../common/io/log.ts';
 import { isList, Simple } from '../../common/reply.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
-import { CONNECTION_REFUSED } from '../../redis/protocol/io/client-connection.ts';
-import { decodeReply } from '../../redis/protocol/scanner.ts';
-import { encodeCommand } from '../../redis/protocol/writer.ts';
-import { meshGreetingOf, notThatServer, WELCOME } from '../../redis/pubsub/accepted-link.ts';
-import { frameIn, wordsOfFrame } from '../../redis/pubsub/frames.ts';
-import { GATEWAY_TIMEOUT_MS, type Link } from '../../redis/pubsub/mesh.ts';
-import { PubSub, type PubSubOptions } from '../../redis/pubsub/pubsub.ts';
+import { CONNECTION_REFUSED } from '../../redis/resp/io/client-connection.ts';
+import { decodeReply } from '../../redis/resp/scanner.ts';
+import { encodeCommand } from '../../redis/resp/writer.ts';
+import { meshGreetingOf, notThatServer, WELCOME } from '../../redis/frontend/pubsub/accepted-link.ts';
+import { frameIn, wordsOfFrame } from '../../redis/mesh/frames.ts';
+import { GATEWAY_TIMEOUT_MS, type Link } from '../../redis/mesh/mesh.ts';
+import { PubSub, type PubSubOptions } from '../../redis/frontend/pubsub/pubsub.ts';
 import { dialListOf, type DialAddress } from '../dial-list.ts';
 import { SlaveConnections } from './slave-connections.ts';
 

@@ -1,32 +1,36 @@
 /** The gateway's interface: its options, its callbacks and its counters. */
 import type { Message } from '../../common/pubsub.ts';
-import type { Accounts } from '../../redis/users/accounts.ts';
-import type { UsersRequest } from '../../redis/users/change.ts';
+import type { Accounts } from '../../redis/acl/accounts.ts';
+import type { UsersRequest } from '../../redis/acl/change.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Uncertainty } from '../../common/fault.ts';
-import type { CountingDispatcher } from '../../redis/session/info/client-usage.ts';
-import type { InfoSection } from '../../redis/session/info/info.ts';
-import type { ServersShare } from '../../redis/session/io/process-info.ts';
+import type { CountingDispatcher } from '../../redis/frontend/info/client-usage.ts';
+import type { InfoSection } from '../../redis/frontend/info/info.ts';
+import type { ServersShare } from '../../redis/frontend/session/io/process-info.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
-import type { RespHandler, RespLimits, RespServerOptions } from '../../redis/protocol/io/server.ts';
+import type {
+  RespHandler,
+  RespLimits,
+  RespServerOptions,
+} from '../../redis/frontend/connections/io/server.ts';
 import type { Latencies } from '../../common/latencies.ts';
 import type { CrossSlot } from '../../common/message/cross-slot.ts';
 import type { Usage } from '../../common/message/usage.ts';
 import type { Reply } from '../../common/reply.ts';
-import type { PubSub } from '../../redis/pubsub/pubsub.ts';
-import type { Interpreter } from '../../redis/scripting/interpreter.ts';
-import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
-import type { Sentinel } from '../../redis/sentinel/sentinel.ts';
-import type { LocalSlave } from '../../redis/session/local-slave.ts';
-import type { Settings } from '../../redis/session/config/settings.ts';
-import type { Saving } from '../../redis/session/saving.ts';
-import type { ClientPause } from '../../redis/session/client/client-pause.ts';
+import type { PubSub } from '../../redis/frontend/pubsub/pubsub.ts';
+import type { Interpreter } from '../../redis/frontend/scripting/interpreter.ts';
+import type { LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
+import type { Sentinel } from '../../redis/frontend/sentinel/sentinel.ts';
+import type { LocalSlave } from '../../redis/frontend/session/local-slave.ts';
+import type { Settings } from '../../redis/settings/settings.ts';
+import type { Saving } from '../../redis/frontend/session/saving.ts';
+import type { ClientPause } from '../../redis/frontend/client/client-pause.ts';
 import type { Instant } from '../../common/time.ts';
 import type { ClusterSettings, View } from '../../common/view.ts';
 import type { GatewayName } from '../greeting.ts';
 import type { Clock } from '../../common/runner.ts';
-import type { DatasetState } from '../../redis/session/dataset-state.ts';
+import type { DatasetState } from '../../redis/frontend/session/dataset-state.ts';
 
 export interface GatewayCallbacks {
   /**

@@ -16,12 +16,12 @@ import type { Address } from '../../common/address.ts';
 import { Failure } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { messageOf } from '../../common/util/thrown.ts';
-import { echoing } from '../../redis/commands/errors.ts';
-import type { DispatcherConnection } from '../../redis/session/role.ts';
-import type { Accounts } from '../../redis/users/accounts.ts';
-import { ownLoginAt } from '../../redis/users/io/passwords.ts';
+import { echoing } from '../../redis/resp/errors.ts';
+import type { DispatcherConnection } from '../../redis/frontend/session/role.ts';
+import type { Accounts } from '../../redis/acl/accounts.ts';
+import { ownLoginAt } from '../../redis/acl/io/passwords.ts';
 import { dumpOf } from './backup-child.ts';
-import { SuspendedCommand } from '../../redis/protocol/suspension/suspended-command.ts';
+import { SuspendedCommand } from '../../redis/resp/suspension/suspended-command.ts';
 
 const UNREAD_BYTES_MAX = 1 << 20;
 const LOOK_MS = 5;

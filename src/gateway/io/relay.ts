@@ -1,6 +1,6 @@
 /**
  * Relays pub/sub messages through the gateways during a rolling upgrade, while some server is too old for the mesh of
- * direct server-to-server links (`redis/pubsub/pubsub.ts`). Below, s1 and s2 are slaves.
+ * direct server-to-server links (`redis/frontend/pubsub/pubsub.ts`). Below, s1 and s2 are slaves.
  *
  *     a client of s1 ── PUBLISH ──► s1 ── relay ──► each gateway's clients
  *                                             └───► s2 ──► its clients …      only by the gateway that leads
@@ -10,12 +10,12 @@
  * once: a slave that is disconnected or too slow misses messages, like a disconnected Redis subscriber.
  */
 import type { Message } from '../../common/pubsub.ts';
-import { messageOf, weightOf, wordsOf } from '../../redis/pubsub/relayed.ts';
+import { messageOf, weightOf, wordsOf } from '../../redis/frontend/pubsub/relayed.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { Reply } from '../../common/reply.ts';
-import { decodeReply } from '../../redis/protocol/scanner.ts';
-import { encodeCommand } from '../../redis/protocol/writer.ts';
+import { decodeReply } from '../../redis/resp/scanner.ts';
+import { encodeCommand } from '../../redis/resp/writer.ts';
 import type { DialAddress } from '../dial-list.ts';
 import { SlaveConnections } from './slave-connections.ts';
 

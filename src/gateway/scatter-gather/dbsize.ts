@@ -5,10 +5,10 @@
  *       └── an owner refuses, is unreachable, or has changed ──► each partition is counted separately ──► the sum
  *
  * While partitions change owner, asking each owner may count a partition twice, or not at all. The gateway detects
- * this: replicas refuse to count while they are fenced (`countOwned` in `slave/serving/scan.ts`), and otherwise the
- * cluster view shows the change. The gateway then sends one request per partition, which waits for the new owner like
- * any other command. This costs more, but works even if owners keep changing. If a partition is lost, the answer is an
- * error (W6).
+ * this: replicas refuse to count while they are fenced (`countOwned` in `slave/serving/reads/scan.ts`), and otherwise
+ * the cluster view shows the change. The gateway then sends one request per partition, which waits for the new owner
+ * like any other command. This costs more, but works even if owners keep changing. If a partition is lost, the answer
+ * is an error (W6).
  *
  * A gateway in the leading coordination server learns of a new owner before any slave does. Other gateways may learn of
  * it later, so their sum may be wrong if partitions change owner at the moment of the request.
@@ -18,7 +18,7 @@ import { EMPTY } from '../../common/util/empty.ts';
 import { uncertainCauses } from '../../common/fault.ts';
 import type { Instant } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
-import { encodeCommand } from '../../redis/protocol/writer.ts';
+import { encodeCommand } from '../../redis/resp/writer.ts';
 import { commandOf } from './questions.ts';
 import { answer, lostPartition, reenter, send } from '../lane.ts';
 import { newMerge } from './merge.ts';

@@ -16,8 +16,8 @@
  */
 import type { Reply } from '../../common/reply.ts';
 import { uncertainCauses } from '../../common/fault.ts';
-import { replyTooLarge } from '../../redis/commands/reply-size.ts';
-import { decodeReply, REPLY_BYTES_MAX } from '../../redis/protocol/scanner.ts';
+import { replyTooLarge } from '../../redis/keyspace/reply-size.ts';
+import { decodeReply, REPLY_BYTES_MAX } from '../../redis/resp/scanner.ts';
 import { isError, isUncertain, unknown } from '../refusal.ts';
 import { bulksOf, countOf } from '../resp-head.ts';
 import { rewrapPage } from './scan.ts';

@@ -1,7 +1,7 @@
 /** Encodes the subrequests ("questions") of scatter-gather commands for slaves, and builds FLUSHALL and FLUSHDB. */
 import { carrying } from '../../redis/commands/piazza/elsewhere.ts';
-import { flushRefusal } from '../../redis/types/generic/flush.ts';
-import { flush, type Supports } from '../../redis/types/generic/flush-command.ts';
+import { flushRefusal } from '../../redis/commands/generic/flush.ts';
+import { flush, type Supports } from '../../redis/commands/generic/flush-command.ts';
 import type {
   CursorQuestion,
   KeysQuestion,
@@ -10,7 +10,7 @@ import type {
 } from '../../redis/commands/scatter-gather.ts';
 import { keyBytes } from '../../common/ids.ts';
 import type { Failure } from '../../common/reply.ts';
-import { encodeCommand } from '../../redis/protocol/writer.ts';
+import { encodeCommand } from '../../redis/resp/writer.ts';
 import type { Routed } from '../route.ts';
 
 interface Flushing {

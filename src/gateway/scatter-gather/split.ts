@@ -7,7 +7,7 @@
 import { EMPTY } from '../../common/util/empty.ts';
 import { key, type Partition, type Slot } from '../../common/ids.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
-import { bulkBytes, headerBytes, putCount, putWord } from '../../redis/protocol/writer.ts';
+import { bulkBytes, headerBytes, putCount, putWord } from '../../redis/resp/writer.ts';
 
 export interface RoutedPart {
   readonly partition: Partition;

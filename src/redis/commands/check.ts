@@ -12,17 +12,23 @@ import { type Key, key, type Slot } from '../../common/ids.ts';
 import { noteProgress, noteSize } from '../../common/progress.ts';
 import type { Failure } from '../../common/reply.ts';
 import { areTogether, slotOf } from '../../common/slot.ts';
-import { crossSlot, tooLarge, wrongArity } from './errors.ts';
+import { crossSlot, tooLarge, wrongArity } from '../resp/errors.ts';
 import { isNoKey, type KeySearch } from './facts.ts';
-import { integerOf } from './parse/integer.ts';
-import { hasLargeValue, tooLargeYet } from './large-values.ts';
-import { COSTLY_BYTES_MAX, KEY_BYTES_MAX, PAYLOAD_BYTES_MAX, VALUE_BYTES_MAX, WORD_BYTES } from './limits.ts';
+import { integerOf } from '../resp/parse/integer.ts';
+import { hasLargeValue, tooLargeYet } from '../keyspace/large-values.ts';
+import {
+  COSTLY_BYTES_MAX,
+  KEY_BYTES_MAX,
+  PAYLOAD_BYTES_MAX,
+  VALUE_BYTES_MAX,
+  WORD_BYTES,
+} from '../../common/limits.ts';
 import { refusalOfCostlyPatterns, WILD_PLACES_MAX } from './pattern-limits.ts';
 import { commandOf, type CommandSpec, specIn, subcommandOf } from './registry.ts';
-import { destinationIn } from '../types/generic/sort-options.ts';
-import { firstMigratedIn, KEY_AT } from '../migrate/options.ts';
-import { firstStreamIn } from '../types/stream/read-options.ts';
-import { isWord } from './parse/word.ts';
+import { destinationIn } from './generic/sort-options.ts';
+import { firstMigratedIn, KEY_AT } from './migrate/options.ts';
+import { firstStreamIn } from '../datatypes/stream/read-options.ts';
+import { isWord } from '../resp/parse/word.ts';
 import { unknownCommand, unknownSubcommand } from './unknown.ts';
 
 export interface Checked {

@@ -8,7 +8,7 @@
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { facts } from './facts.ts';
-import { innermostAt } from './piazza/subcommands.ts';
+import { innermostAt } from '../resp/piazza/subcommands.ts';
 import { commandOf } from './registry.ts';
 
 /** Pairs of real name and new name, in lower-case latin1. An empty new name means that the command is disabled. */

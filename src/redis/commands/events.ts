@@ -5,7 +5,7 @@ import type { KeyChange } from '../../common/key-change.ts';
 import type { Effect } from '../keyspace/write-set.ts';
 import { NEVER } from '../keyspace/time.ts';
 import { commandOf, type CommandSpec } from './registry.ts';
-import { isWord } from './parse/word.ts';
+import { isWord } from '../resp/parse/word.ts';
 
 const EXPIRED: readonly string[] = ['expired'];
 const EVICTED: readonly string[] = ['evicted'];

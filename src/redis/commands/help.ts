@@ -1,8 +1,8 @@
 /** The HELP subcommands of commands on keys, and of PIAZZA. They name no key, so any node can answer them. */
 import { type Reply, Simple } from '../../common/reply.ts';
-import { isForClients, piazzaSubcommands, usageOf } from './piazza/subcommands.ts';
+import { isForClients, piazzaSubcommands, usageOf } from '../resp/piazza/subcommands.ts';
 import type { CommandSpec } from './registry.ts';
-import { isWord } from './parse/word.ts';
+import { isWord } from '../resp/parse/word.ts';
 
 const helps: ReadonlyMap<string, Reply> = new Map(
   Object.entries({

@@ -5,11 +5,11 @@ import { OR_LESS } from '../../common/memory/limits.ts';
 import { SLOTS } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { partitionOf, slotsOf } from '../../common/slot.ts';
-import { answerBytesMax, gatheredBytesOf } from '../types/gathering.ts';
-import { TYPE_NAMES } from '../types/table.ts';
-import { type ScanOptions, scanOptionsOf } from './parse/scan-options.ts';
+import { answerBytesMax, gatheredBytesOf } from '../keyspace/gathering.ts';
+import { TYPE_NAMES } from '../datatypes/table.ts';
+import { type ScanOptions, scanOptionsOf } from '../resp/parse/scan-options.ts';
 import { randomKey } from './random-key.ts';
-import { BEGIN_OR_END, type ScanBook, slotOfCursor } from './scan-book.ts';
+import { BEGIN_OR_END, type ScanBook, slotOfCursor } from '../keyspace/scan-book.ts';
 import {
   type Asking,
   type KeysQuery,

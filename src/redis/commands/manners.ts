@@ -3,7 +3,7 @@
  * count as accesses for LRU and LFU. Both rules follow Valkey.
  */
 import { type Manner, UNNOTICED } from '../keyspace/lookups.ts';
-import { isWord } from './parse/word.ts';
+import { isWord } from '../resp/parse/word.ts';
 import { commandOf, commands, type CommandSpec } from './registry.ts';
 
 const namesIn = (text: string): ReadonlySet<string> => new Set(text.split(' '));

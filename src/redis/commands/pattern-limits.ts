@@ -6,8 +6,8 @@
 import { fault } from '../../common/fault.ts';
 import type { Failure } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import { CompiledGlob } from './compiled-glob.ts';
-import { isWord } from './parse/word.ts';
+import { CompiledGlob } from '../../common/glob/compiled-glob.ts';
+import { isWord } from '../resp/parse/word.ts';
 
 /**
  * The maximum total length of the parts between stars that contain `?` or a class. At this limit, matching the longest

@@ -9,7 +9,7 @@ import { key, type Slot, SLOTS } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { partitionOf, slotsOf } from '../../common/slot.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
-import type { ScanBook, ScanPosition } from './scan-book.ts';
+import type { ScanBook, ScanPosition } from '../keyspace/scan-book.ts';
 import {
   type Asking,
   type KeysQuery,

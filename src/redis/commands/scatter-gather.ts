@@ -1,6 +1,6 @@
 /**
  * Scatter-gather commands need several subrequests ("questions") to partitions for one reply. They are SCAN, KEYS and
- * RANDOMKEY (`key-listing.ts`), and FLUSHALL (`../types/generic/flush-command.ts`). This file defines the subrequests.
+ * RANDOMKEY (`key-listing.ts`), and FLUSHALL (`generic/flush-command.ts`). This file defines the subrequests.
  *
  *     SCAN 0 ─► keys of partition 0? ─► of partition 1? ─► … ─► [cursor, keys]
  *
@@ -14,7 +14,7 @@ import { addAll, addTo } from '../../common/util/add-to.ts';
 import { type Key, key, type Partition } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { partitionOf, slotOf, slotsOf } from '../../common/slot.ts';
-import { type ScanPosition, slotOfCursor } from './scan-book.ts';
+import { type ScanPosition, slotOfCursor } from '../keyspace/scan-book.ts';
 
 /**
  * A request to one partition. `keys`: a page of its keys, from a given position. `cursor`: a page from one of the

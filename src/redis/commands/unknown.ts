@@ -1,6 +1,6 @@
 /** The errors for unknown commands and subcommands, with advice for those that Piazza refuses (`refused.ts`). */
 import { Failure } from '../../common/reply.ts';
-import { echoing, textOf } from './errors.ts';
+import { echoing, textOf } from '../resp/errors.ts';
 import { adviceFor } from './refused.ts';
 
 /** How much of an unknown command's name, and of its arguments, Redis quotes in the error. */

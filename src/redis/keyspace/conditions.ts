@@ -9,8 +9,8 @@ import {
   STRING_BYTES_MAX,
   VALUE_BYTES_MAX,
   wholeWrittenBytesMax,
-} from '../commands/limits.ts';
-import type { LayoutCache } from '../types/json/document/layouts.ts';
+} from '../../common/limits.ts';
+import type { LayoutCache } from './layouts.ts';
 import type { Configured } from './configured.ts';
 import type { DatabaseMap } from './database-map.ts';
 import type { EncodingLimits } from './encoding-limits.ts';

@@ -3,12 +3,12 @@
  *
  *     u8 type │ u8 form │ element …          element = [f64 score or time] │ one or two texts
  *
- * Each type says what its elements are (`types/descriptor.ts`). A text is its length as a varint (seven bits a byte,
- * the lowest first), then its bytes. Numbers are big-endian.
+ * Each type says what its elements are (`datatypes/descriptor.ts`). A text is its length as a varint (seven bits a
+ * byte, the lowest first), then its bytes. Numbers are big-endian.
  *
  * `form` holds flags. Bit 1: the collection has permanently outgrown Redis' listpack or intset encoding. Bit 2: it is a
  * hash whose fields have expiry times (0 means never). Bit 3: it is a set that has outgrown both the intset and the
- * listpack encoding (`types/set/encoding.ts`). The other bits are reserved for later versions.
+ * listpack encoding (`datatypes/set/encoding.ts`). The other bits are reserved for later versions.
  */
 import { noteWork } from '../../common/memory/drawing.ts';
 import { putBytes, roomFor } from '../../common/util/short-copy.ts';

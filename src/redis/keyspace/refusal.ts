@@ -7,8 +7,8 @@
  */
 import { fault, shortage } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';
-import { onlyStrings, tooLarge, wrongType } from '../commands/errors.ts';
-import { tooLargeYet } from '../commands/large-values.ts';
+import { onlyStrings, tooLarge, wrongType } from '../resp/errors.ts';
+import { tooLargeYet } from './large-values.ts';
 
 export class Refusal extends Error {
   override readonly name = 'Refusal';

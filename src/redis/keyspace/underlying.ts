@@ -1,7 +1,7 @@
 /** The layer underneath a write set: the data of a partition, or another write set. */
 import type { Key } from '../../common/ids.ts';
 import type { Prng } from '../../common/util/prng.ts';
-import type { DumpedKeys } from '../migrate/dumped-keys.ts';
+import type { DumpedKeys } from './dumped-keys.ts';
 import type { Conditions } from './conditions.ts';
 import type { Changed, Committed, Entry } from './entry.ts';
 import type { TypeOfRecord } from './stored-type.ts';

@@ -23,7 +23,7 @@ export const KEY_BYTES = 44;
 const LISTPACK_BYTES = 16;
 const PAGE_BYTES = 8;
 
-/** The first byte of a record (`types/descriptor.ts`). */
+/** The first byte of a record (`datatypes/descriptor.ts`). */
 const HASH = 1;
 const SET = 3;
 const ZSET = 4;
@@ -45,8 +45,8 @@ const SET_LISTPACK_MAX = 128;
 const LISTPACK_SCORE_BYTES = 5;
 
 /**
- * `row` and `keyBytes` identify a stream entry's key by its first byte and length (`types/stream/layout.ts`). `bytes`
- * is the listpack overhead of an entry's id, flags and field count.
+ * `row` and `keyBytes` identify a stream entry's key by its first byte and length (`datatypes/stream/layout.ts`).
+ * `bytes` is the listpack overhead of an entry's id, flags and field count.
  */
 const ENTRY = { row: 5, keyBytes: 17, bytes: 10 };
 

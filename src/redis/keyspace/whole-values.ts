@@ -1,7 +1,7 @@
 /** Reads and writes a key's value in one piece, whether it is kept as one record or on pages. */
 import type { Key } from '../../common/ids.ts';
 import type { Stamp } from '../../common/time.ts';
-import { joined } from '../types/string/paged-string.ts';
+import { joined } from './strings/paged-string.ts';
 import { checkLengths, type Conditions } from './conditions.ts';
 import type { Entry } from './entry.ts';
 import { lifetimeOf, withoutExpired } from './field-times.ts';
@@ -14,7 +14,7 @@ import type { TypeOfRecord, StoredType } from './stored-type.ts';
 import { isPagedString } from './strings/pieces.ts';
 import { isPast, NEVER } from './time.ts';
 import { Held, type Keeping } from './held.ts';
-import { RECORD_BYTES_MAX } from '../commands/limits.ts';
+import { RECORD_BYTES_MAX } from '../../common/limits.ts';
 
 /** What is needed of a write set. */
 interface Keys extends Conditions {

@@ -1,6 +1,6 @@
 /** Lua's operators and type coercions. Errors have the same texts as in Lua, because clients see them. */
-import { general, numberIn } from './numbers.ts';
-import { power } from './power.ts';
+import { general, numberIn } from '../../common/libc/numbers.ts';
+import { power } from '../../common/libc/power.ts';
 import {
   chargeSearch,
   fail,

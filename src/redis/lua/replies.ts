@@ -27,7 +27,7 @@ import {
   Simple,
 } from '../../common/reply.ts';
 import { wholeOf } from './libraries/arguments.ts';
-import { doubleText } from './numbers.ts';
+import { doubleText } from '../../common/libc/numbers.ts';
 import { newTable, type Run, Table, tableOf, type Value } from './values.ts';
 
 export const errorTable = (text: string): Table => tableOf({ err: text });
@@ -114,7 +114,7 @@ export const failureOf = (text: string, kind?: FailureKind): Failure => new Fail
 
 /**
  * The maximum nesting depth of a script's reply; a deeper table is replaced by Redis's error message. The limit stays
- * within what a forwarding server accepts (`protocol/sign.ts`), even if a transaction adds a level. It also stops
+ * within what a forwarding server accepts (`resp/sign.ts`), even if a transaction adds a level. It also stops
  * tables that contain themselves.
  */
 const DEPTH_MAX = 152;

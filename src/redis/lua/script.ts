@@ -18,7 +18,7 @@ import { globals } from './globals.ts';
 import { type Program, programOf } from './compiler/program.ts';
 import { FLAGS } from './libraries/registrar.ts';
 import { failureOf } from './replies.ts';
-import { sha1 } from './sha1.ts';
+import { sha1 } from '../../common/util/sha1.ts';
 import { type Ending, endingOf, listOfTexts, runOf, type Task } from './task.ts';
 import { SyntaxFaultError } from './syntax/tokens.ts';
 import type { Chunk } from './values.ts';

@@ -17,8 +17,8 @@ import { noteProgress } from '../../common/progress.ts';
 import type { AllKeys, Entry } from '../keyspace/entry.ts';
 import { Refusal, tooEarly } from '../keyspace/refusal.ts';
 import type { WriteSet } from '../keyspace/write-set.ts';
-import { decodeReply } from '../protocol/decoder.ts';
-import { encodeCommand } from '../protocol/writer.ts';
+import { decodeReply } from '../resp/decoder.ts';
+import { encodeCommand } from '../resp/writer.ts';
 
 export type CatalogRecord = readonly [key: Key, entry: Pick<Entry, 'value'>];
 

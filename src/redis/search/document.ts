@@ -3,7 +3,7 @@
  * (`work.ts`). Those commands may change the document, so a view must not be used after a yield.
  */
 import type { Meter } from '../../common/memory/meter.ts';
-import type { Node } from '../types/json/document/node.ts';
+import type { Node } from '../datatypes/json/document/node.ts';
 import type { Packed } from '../keyspace/packed.ts';
 
 export interface HashDocument {

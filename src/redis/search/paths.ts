@@ -3,8 +3,8 @@
  * so callers store only the text, and parsed paths live only in this bounded cache.
  */
 import { Failure } from '../../common/reply.ts';
-import { parsePath } from '../types/json/path/parser.ts';
-import type { Path } from '../types/json/path/path.ts';
+import { parsePath } from '../datatypes/json/path/parser.ts';
+import type { Path } from '../datatypes/json/path/path.ts';
 import { searchLimit } from './errors.ts';
 
 const PATH_BYTES_MAX = 16 << 10;

@@ -2,7 +2,7 @@
  * The command table entries for the FT.* commands of RediSearch 2.10. The handlers in `commands/` are called through
  * `WriteSet.search` rather than imported, so that only slaves load the search code.
  */
-import { read, type Row, write } from '../commands/row.ts';
+import { read, type Row, write } from '../datatypes/row.ts';
 import type { Read } from '../keyspace/data.ts';
 
 const run: Read = (args, data) => data.search(args);

@@ -7,7 +7,7 @@
  * Directives are not interpreted here. An error gives the location but never quotes the text, which may hold a
  * password.
  */
-import { splitInline } from '../../redis/protocol/inline.ts';
+import { splitInline } from '../../redis/resp/inline.ts';
 
 export interface Directive {
   /** The directive's name, in lower case. */

@@ -1,8 +1,8 @@
 /** Translates Redis directives whose meaning depends on other directives into Piazza's equivalents. */
 import { serverSettings } from '../../common/config/server-settings.ts';
-import { DATABASES_PRESET } from '../../redis/commands/database.ts';
-import { firstNameOf } from '../../redis/session/config/settings.ts';
-import { MAX_LAG, REPLICAS_TO_WRITE } from '../../redis/session/config/tuning.ts';
+import { DATABASES_PRESET } from '../../redis/keyspace/database.ts';
+import { firstNameOf } from '../../redis/settings/settings.ts';
+import { MAX_LAG, REPLICAS_TO_WRITE } from '../../redis/settings/tuning.ts';
 import type { Complaint, Directive } from './directives.ts';
 import { moduleSettingsOf } from './modules.ts';
 

@@ -3,7 +3,7 @@
  * options. Values are kept in the form that CONFIG GET shows. If a directive is repeated, the last one wins.
  */
 import { PORT_MAX } from '../../common/address.ts';
-import { STRING_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { STRING_BYTES_MAX } from '../../common/limits.ts';
 import {
   INT_MAX,
   integer,
@@ -12,7 +12,7 @@ import {
   savePoints,
   size,
   yesOrNo,
-} from '../../redis/session/config/setting-values.ts';
+} from '../../redis/settings/setting-values.ts';
 import { DEFAULT_POINTS } from '../saving/schedule.ts';
 import { isText } from './directives.ts';
 

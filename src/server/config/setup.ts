@@ -10,7 +10,7 @@ import { serverSettings } from '../../common/config/server-settings.ts';
 import type { TlsRules } from '../../common/config/tls-settings.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import type { Renames } from '../../redis/commands/command-names.ts';
-import type { Hash, Reading } from '../../redis/users/rules.ts';
+import type { Hash, Reading } from '../../redis/acl/rules.ts';
 import { announcedOf, announcingWarnings } from './announcing.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 import { withEquivalents } from './equivalents.ts';

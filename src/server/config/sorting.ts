@@ -18,11 +18,11 @@ import { isName } from '../../common/ids.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 import { builtInModuleOf } from './modules.ts';
 import { passedOver, refused } from './other-directives.ts';
-import type { Reader } from '../../redis/session/config/setting-values.ts';
-import { tunedReaderOf } from '../../redis/session/config/settings.ts';
-import { EVENTS, tuned } from '../../redis/session/config/tuning.ts';
+import type { Reader } from '../../redis/settings/setting-values.ts';
+import { tunedReaderOf } from '../../redis/settings/settings.ts';
+import { EVENTS, tuned } from '../../redis/settings/tuning.ts';
 import { isRedisName, readerOf, type RedisName, redisNames } from './redis-settings.ts';
-import { levelOf } from '../../redis/session/config/loglevel.ts';
+import { levelOf } from '../../redis/settings/loglevel.ts';
 
 export interface Sorted {
   /**

@@ -3,10 +3,10 @@
  * `requirepass`.
  */
 import type { DeclaredUsers } from '../../common/message/servers.ts';
-import { declaredLinesOf } from '../../redis/users/declared-lines.ts';
-import { changedByAll, firstRulesOf, hasSpace, type Reading, WrongWord } from '../../redis/users/rules.ts';
-import { DEFAULT_USER, OPEN_RULES, userWith } from '../../redis/users/user.ts';
-import type { User } from '../../redis/users/rights.ts';
+import { declaredLinesOf } from '../../redis/acl/declared-lines.ts';
+import { changedByAll, firstRulesOf, hasSpace, type Reading, WrongWord } from '../../redis/acl/rules.ts';
+import { DEFAULT_USER, OPEN_RULES, userWith } from '../../redis/acl/user.ts';
+import type { User } from '../../redis/keyspace/rights.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 
 /** `password` is undefined if there is no `requirepass`. The result contains only password hashes. */

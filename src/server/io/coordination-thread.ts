@@ -13,10 +13,10 @@ import type { ServerPorts } from '../../common/message/servers.ts';
 import type { UsersStep } from '../../common/users-notes.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { ClusterFacts, Coordination, OwnFigures } from '../../gateway/io/port.ts';
-import { decodeReply } from '../../redis/protocol/scanner.ts';
-import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
-import type { AccessLog } from '../../redis/users/access-log.ts';
-import type { UsersRequest } from '../../redis/users/change.ts';
+import { decodeReply } from '../../redis/resp/scanner.ts';
+import type { LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
+import type { AccessLog } from '../../redis/acl/access-log.ts';
+import type { UsersRequest } from '../../redis/acl/change.ts';
 import type { Call, FromThread, SharedTuning, ThreadData, ToThread } from './thread-messages.ts';
 
 type Started = FromThread & { readonly kind: 'started' };

@@ -15,8 +15,8 @@ import {
 } from '../../coordination/io/coordination-server.ts';
 import { inTime } from '../../coordination/io/in-time.ts';
 import type { OwnFigures } from '../../gateway/io/port.ts';
-import { encodeReply } from '../../redis/protocol/writer.ts';
-import type { Refused } from '../../redis/users/access-log.ts';
+import { encodeReply } from '../../redis/resp/writer.ts';
+import type { Refused } from '../../redis/acl/access-log.ts';
 import { logOf } from './log-file.ts';
 import { withQuietStart } from './quiet-start.ts';
 import type { Call, FromThread, SharedTuning, ThreadData, ToThread } from './thread-messages.ts';

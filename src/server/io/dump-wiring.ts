@@ -3,7 +3,7 @@ import { dialHost } from '../../common/address.ts';
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import { secretIn } from '../../common/io/cluster-secret.ts';
 import type { BackupOrder } from '../../gateway/io/backup-child.ts';
-import { ownLoginAt } from '../../redis/users/io/passwords.ts';
+import { ownLoginAt } from '../../redis/acl/io/passwords.ts';
 import type { RunningSlave } from '../../slave/io/running-slave.ts';
 import type { Saves } from '../saving/io/saves.ts';
 import type { CoordinationThread } from './coordination-thread.ts';

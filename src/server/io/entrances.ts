@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 
 import { bindPort } from '../../common/io/ports.ts';
 import { messageOf } from '../../common/util/thrown.ts';
-import type { RespServer } from '../../redis/protocol/io/server.ts';
+import type { RespServer } from '../../redis/frontend/connections/io/server.ts';
 import type { Setup } from '../config/setup.ts';
 
 /** Opens the listeners. `server` must already be listening on `hosts[0]`. Rejects with a user-facing message. */

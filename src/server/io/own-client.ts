@@ -9,7 +9,7 @@ import { type Address, formatAddress } from '../../common/address.ts';
 import type { Log } from '../../common/io/log.ts';
 import { SeldomLine } from '../../common/io/seldom-line.ts';
 import type { DumpFile } from '../../gateway/io/backup-child.ts';
-import type { OwnLogin } from '../../redis/users/io/passwords.ts';
+import type { OwnLogin } from '../../redis/acl/io/passwords.ts';
 import { backUp, saveDump, WITHOUT_USERS } from '../../transfer/backup.ts';
 import { hasKeys } from '../../transfer/cluster/databases.ts';
 import type { Context, World } from '../../transfer/context.ts';

@@ -1,18 +1,18 @@
 /** Applies the settings for client connections, and registers all settings with CONFIG under their Redis names. */
 import type { Log } from '../../common/io/log.ts';
-import { clientsMaxOf, filesMax } from '../../redis/protocol/io/open-files.ts';
-import type { RespServer } from '../../redis/protocol/io/server.ts';
-import { firstNameOf, type Live, type Settings } from '../../redis/session/config/settings.ts';
-import { idle } from '../../redis/session/config/settings-table.ts';
-import { REPLICAS_TO_WRITE } from '../../redis/session/config/tuning.ts';
-import type { Accounts } from '../../redis/users/accounts.ts';
+import { clientsMaxOf, filesMax } from '../../redis/frontend/connections/io/open-files.ts';
+import type { RespServer } from '../../redis/frontend/connections/io/server.ts';
+import { firstNameOf, type Live, type Settings } from '../../redis/settings/settings.ts';
+import { idle } from '../../redis/settings/settings-table.ts';
+import { REPLICAS_TO_WRITE } from '../../redis/settings/tuning.ts';
+import type { Accounts } from '../../redis/acl/accounts.ts';
 import type { MainFile } from '../config/io/command-line.ts';
 import { RedisConf } from '../config/io/config-file.ts';
 import { redisNames, secretNames } from '../config/redis-settings.ts';
 import { replicasToWriteIn } from '../config/rewriting.ts';
 import type { Setup } from '../config/setup.ts';
 import type { CoordinationThread } from './coordination-thread.ts';
-import { levelOf, LOGLEVEL, loglevelFor } from '../../redis/session/config/loglevel.ts';
+import { levelOf, LOGLEVEL, loglevelFor } from '../../redis/settings/loglevel.ts';
 
 interface ShownSettingsDeps {
   readonly server: RespServer;

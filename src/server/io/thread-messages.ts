@@ -10,9 +10,9 @@ import type { RewriteStep } from '../../common/maxmemory.ts';
 import type { ServerPorts } from '../../common/message/servers.ts';
 import type { UsersStep } from '../../common/users-notes.ts';
 import type { ClusterFacts, OwnFigures } from '../../gateway/io/port.ts';
-import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
-import type { Refused } from '../../redis/users/access-log.ts';
-import type { UsersRequest } from '../../redis/users/change.ts';
+import type { LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
+import type { Refused } from '../../redis/acl/access-log.ts';
+import type { UsersRequest } from '../../redis/acl/change.ts';
 import type { Additions } from '../config/setup.ts';
 
 export interface ThreadData {

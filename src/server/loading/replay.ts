@@ -11,11 +11,11 @@ import { type Routing, routesOf } from '../../transfer/apply/routing.ts';
 import { Failure } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { checkCommand, keysOf } from '../../redis/commands/check.ts';
-import { databaseFrom } from '../../redis/commands/database.ts';
-import { isWord } from '../../redis/commands/parse/word.ts';
+import { databaseFrom } from '../../redis/keyspace/database.ts';
+import { isWord } from '../../redis/resp/parse/word.ts';
 import type { Part } from '../../redis/commands/part.ts';
 import { runOf } from '../../redis/commands/registry.ts';
-import { isFlush } from '../../redis/types/generic/flush.ts';
+import { isFlush } from '../../redis/commands/generic/flush.ts';
 import { isOnIndex, translated } from '../../transfer/indexes/logged-commands.ts';
 
 export type Step =

@@ -12,9 +12,9 @@
  */
 import { Failure, OK, type Reply, Simple } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
-import { echoing } from '../../redis/commands/errors.ts';
-import type { InfoField } from '../../redis/session/info/info.ts';
-import type { LastDump, Saving } from '../../redis/session/saving.ts';
+import { echoing } from '../../redis/resp/errors.ts';
+import type { InfoField } from '../../redis/frontend/info/info.ts';
+import type { LastDump, Saving } from '../../redis/frontend/session/saving.ts';
 import { APPEND_ONLY_POINT, isDue, restMsAfter, type SavePoint } from './schedule.ts';
 
 /** Where a dump is written: to `dbfilename`, as the base of the append-only file, or both. */

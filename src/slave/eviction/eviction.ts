@@ -27,7 +27,7 @@ import { unlessBroken } from '../replication/table-damage.ts';
 import { isFull } from '../replication/history.ts';
 import { isAuthority, isOpen, type Replica } from '../replication/replica.ts';
 import { isPaused } from '../serving/backup/pause.ts';
-import { WriteBatch } from '../serving/write-batch.ts';
+import { WriteBatch } from '../serving/writes/write-batch.ts';
 import type { State } from '../state.ts';
 import { usesOf } from './owners-uses.ts';
 import { Share } from './share.ts';

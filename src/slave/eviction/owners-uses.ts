@@ -9,7 +9,7 @@ import { fnv1a } from '../../common/util/hash.ts';
 import type { Extras } from '../../redis/commands/piazza/elsewhere.ts';
 import { Lookups } from '../../redis/keyspace/lookups.ts';
 import { isOpen, type Replica } from '../replication/replica.ts';
-import { interestIn } from '../serving/command-news.ts';
+import { interestIn } from '../serving/notifications/command-news.ts';
 import type { State } from '../state.ts';
 import { KeyUses } from './key-uses.ts';
 import { UseTable } from './use-table.ts';

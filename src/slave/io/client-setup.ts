@@ -1,10 +1,10 @@
 /** Sets up a slave's server for clients from the slave's settings. */
-import { Settings } from '../../redis/session/config/settings.ts';
-import type { Directed } from '../../redis/users/accounts.ts';
+import { Settings } from '../../redis/settings/settings.ts';
+import type { Directed } from '../../redis/acl/accounts.ts';
 import type { SlaveConfig } from '../../common/config/schema.ts';
-import { clientsMax } from '../../redis/protocol/io/open-files.ts';
-import { accountsOf } from '../../redis/users/io/accounts.ts';
-import { clientTlsOf } from '../../redis/protocol/io/client-tls.ts';
+import { clientsMax } from '../../redis/frontend/connections/io/open-files.ts';
+import { accountsOf } from '../../redis/acl/io/accounts.ts';
+import { clientTlsOf } from '../../redis/frontend/connections/io/client-tls.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { FromSlave } from '../../common/message/control.ts';
 import type { DurableStore } from '../../storage/io/durable-store.ts';
@@ -13,8 +13,8 @@ import { ClientServer } from './client-server.ts';
 import type { JournalCopy } from './journal-copy.ts';
 import type { SlaveOptions } from './running-slave.ts';
 import type { Taken } from './store-identity.ts';
-import { DatasetState } from '../../redis/session/dataset-state.ts';
-import { followLoglevel, loglevelFor } from '../../redis/session/config/loglevel.ts';
+import { DatasetState } from '../../redis/frontend/session/dataset-state.ts';
+import { followLoglevel, loglevelFor } from '../../redis/settings/loglevel.ts';
 
 /** What a starting slave finds in its directory. */
 export interface OpenedDirectory {

@@ -8,10 +8,10 @@
  * There is a gateway if clients may send any command to any slave (`common/replication.ts`), and in `piazza-server`.
  */
 import type { Input, Output } from '../../common/wire/in-place.ts';
-import type { Request, RespConnection, RespHandler } from '../../redis/protocol/io/server.ts';
-import type { ServersShare } from '../../redis/session/io/process-info.ts';
+import type { Request, RespConnection, RespHandler } from '../../redis/frontend/connections/io/server.ts';
+import type { ServersShare } from '../../redis/frontend/session/io/process-info.ts';
 import { isGreeting } from '../serving/commands/greeting.ts';
-import { WaitQueue } from '../../redis/protocol/suspension/wait-queue.ts';
+import { WaitQueue } from '../../redis/resp/suspension/wait-queue.ts';
 
 /** The dispatcher that serves a connection. `isNew` means that the connection has sent nothing yet. */
 interface RoutedClient {

@@ -3,7 +3,7 @@ import { CONTROL_TEXT_MAX } from '../../common/message/control-codec.ts';
 import type { FromSlave, ToSlave } from '../../common/message/control.ts';
 import { LEADER_SILENT } from '../../common/message/order-errors.ts';
 import type { MaxmemoryChange } from '../../common/maxmemory.ts';
-import { LIBRARIES_BYTES_MAX, type LibrariesChange } from '../../redis/scripting/libraries.ts';
+import { LIBRARIES_BYTES_MAX, type LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
 
 /** The timeout for an answer. It exceeds the time that the coordination server waits for all servers to confirm. */
 const ANSWER_MS_MAX = 10_000;

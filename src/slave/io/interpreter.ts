@@ -1,7 +1,7 @@
 /** Creates a slave's script interpreter, with the real clocks, and with the slave's log for `redis.log`. */
 import { now, threadClock } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
-import { Interpreter } from '../../redis/scripting/interpreter.ts';
+import { Interpreter } from '../../redis/frontend/scripting/interpreter.ts';
 
 /** The log levels that correspond to Redis' debug, verbose, notice and warning. */
 const LEVELS = ['debug', 'debug', 'info', 'warn'] as const;

@@ -3,9 +3,9 @@ import type { SlaveConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
 import type { Ending, Running } from '../../common/io/process.ts';
 import type { Coordination, OwnFigures } from '../../gateway/io/port.ts';
-import type { RespServer } from '../../redis/protocol/io/server.ts';
-import type { Dispatcher } from '../../redis/session/dispatcher.ts';
-import type { Saving } from '../../redis/session/saving.ts';
+import type { RespServer } from '../../redis/frontend/connections/io/server.ts';
+import type { Dispatcher } from '../../redis/frontend/session/dispatcher.ts';
+import type { Saving } from '../../redis/frontend/session/saving.ts';
 import type { Address } from '../../common/address.ts';
 
 export interface SlaveOptions {

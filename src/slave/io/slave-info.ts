@@ -1,8 +1,8 @@
 /** The INFO sections that are specific to a slave. */
-import { evictionSections, type InfoSection, keyspaceSection } from '../../redis/session/info/info.ts';
-import { IS_MASTER } from '../../redis/session/info/merged-info.ts';
+import { evictionSections, type InfoSection, keyspaceSection } from '../../redis/frontend/info/info.ts';
+import { IS_MASTER } from '../../redis/frontend/info/merged-info.ts';
 import { wallNow } from '../../common/io/clock.ts';
-import { dataBytesOf, KeyspaceFigures } from '../serving/keyspace-figures.ts';
+import { dataBytesOf, KeyspaceFigures } from '../serving/reads/keyspace-figures.ts';
 import { replicasOf, type State } from '../state.ts';
 import { leftoverRecordsOf } from '../replication/leftovers.ts';
 import type { Replica } from '../replication/replica.ts';

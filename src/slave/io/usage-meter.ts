@@ -11,7 +11,7 @@ import type { OwnFigures } from '../../gateway/io/port.ts';
 import { RecentMean } from '../control/recent-mean.ts';
 import type { ClientServer } from './client-server.ts';
 import type { MachineRunner } from './machine-runner.ts';
-import { expiringKeysOf } from '../serving/keyspace-figures.ts';
+import { expiringKeysOf } from '../serving/reads/keyspace-figures.ts';
 import { leftoverRecordsOf } from '../replication/leftovers.ts';
 
 interface Sources {

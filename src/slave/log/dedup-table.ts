@@ -34,8 +34,8 @@ import { UNTIL_MS_MAX } from '../../redis/commands/piazza/once.ts';
 import { uncertain } from '../../common/fault.ts';
 import { ANSWER_BYTES_MAX, ANSWERS_MIN } from '../../common/kept-answers.ts';
 import { NO_LIST, OK, type Reply, Simple } from '../../common/reply.ts';
-import { decodeReply } from '../../redis/protocol/scanner.ts';
-import { encodeReply, weightOf } from '../../redis/protocol/writer.ts';
+import { decodeReply } from '../../redis/resp/scanner.ts';
+import { encodeReply, weightOf } from '../../redis/resp/writer.ts';
 import { laterStamp, type Stamp, stamp } from '../../common/time.ts';
 import { readU48 } from '../../common/util/u48.ts';
 import {

@@ -45,7 +45,7 @@ import { sha256, SHA256_BYTES } from '../../common/util/sha256.ts';
 import { putText, roomFor } from '../../common/util/short-copy.ts';
 import { slotOf } from '../../common/slot.ts';
 import type { StoredRecord } from '../../common/store/ordered-store.ts';
-import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../common/limits.ts';
 
 export type TableId = Brand<number, 'TableId'>;
 

@@ -6,10 +6,10 @@
 import { noteProgress } from '../../common/progress.ts';
 import { checksum } from '../../common/util/checksum.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import { isWord } from '../../redis/commands/parse/word.ts';
+import { isWord } from '../../redis/resp/parse/word.ts';
 import type { Part } from '../../redis/commands/part.ts';
-import type { ScriptBook } from '../../redis/scripting/script-book.ts';
-import { isScript, shaIn } from '../../redis/scripting/script-words.ts';
+import type { ScriptBook } from '../../redis/frontend/scripting/script-book.ts';
+import { isScript, shaIn } from '../../redis/frontend/scripting/script-words.ts';
 import { stepIn } from '../../redis/search/steps.ts';
 
 /** The argument length from which `checksum` is faster than the loop in `hashOf`. */

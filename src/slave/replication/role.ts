@@ -22,8 +22,8 @@ import type { Position } from '../log/position.ts';
 import type { CopyMode, Vote } from '../peers/messages.ts';
 import type { Progress } from './progress.ts';
 import type { Waiters } from '../serving/blocking/waiters.ts';
-import type { DumpedKeys } from '../../redis/migrate/dumped-keys.ts';
-import type { WatchedKeys } from '../serving/watched-keys.ts';
+import type { DumpedKeys } from '../../redis/keyspace/dumped-keys.ts';
+import type { WatchedKeys } from '../serving/transactions/watched-keys.ts';
 import type { TableScrub } from '../tables/table-scrub.ts';
 import type { Drain } from './drain.ts';
 

@@ -17,7 +17,7 @@ import { fnv1aOfBytes } from '../../common/util/hash.ts';
 import { scaledToMemory } from '../../common/memory/limits.ts';
 import { databaseOf, type Key, type Slot } from '../../common/ids.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
-import { SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { SHORT_KEY_BYTES_MAX } from '../../common/limits.ts';
 import { slotOf } from '../../common/slot.ts';
 import type { OrderedStore } from '../../common/store/ordered-store.ts';
 import type { StoredValue } from './record.ts';

@@ -15,7 +15,7 @@ import { invariant } from '../../common/invariant.ts';
 import { scaledToMemory } from '../../common/memory/limits.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
-import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../common/limits.ts';
 import { type Limits, LIMITS } from '../limits.ts';
 import { asStored, mayBelongTo } from '../log/store-layout.ts';
 import { storeLongDedupEntries } from './long-dedup-entries.ts';

@@ -15,7 +15,7 @@ import { invariant } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { slotOf } from '../../common/slot.ts';
 import { READS_AT_ONCE } from '../../storage/prefetch/read-together.ts';
-import { isLongKey } from '../../redis/commands/limits.ts';
+import { isLongKey } from '../../common/limits.ts';
 import { weightOf } from '../../redis/keyspace/weight.ts';
 import { codeOf } from '../log/database-codes.ts';
 import { dataKey, expiryKey, restOfName, sumKey, type TableId, totalsKey } from '../log/store-layout.ts';

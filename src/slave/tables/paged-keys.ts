@@ -8,7 +8,7 @@
 import type { Key } from '../../common/ids.ts';
 import { isLarge } from '../../redis/keyspace/pages/large.ts';
 import { hasTimes } from '../../redis/keyspace/record.ts';
-import { isLongKey } from '../../redis/commands/limits.ts';
+import { isLongKey } from '../../common/limits.ts';
 import type { Written } from '../log/entry.ts';
 
 /** What a name costs in memory besides its bytes, roughly. */

@@ -9,7 +9,7 @@
  */
 import { isHidden, type Key, type Partition } from '../../common/ids.ts';
 import type { OrderedStore } from '../../common/store/ordered-store.ts';
-import { isLongKey } from '../../redis/commands/limits.ts';
+import { isLongKey } from '../../common/limits.ts';
 import type { StoredValue } from './record.ts';
 import { lookup, type Table } from './tables.ts';
 

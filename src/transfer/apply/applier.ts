@@ -12,9 +12,9 @@
  */
 import { setMaxListeners } from 'node:events';
 
-import { isLibraryNotFound } from '../../redis/scripting/libraries.ts';
+import { isLibraryNotFound } from '../../redis/frontend/scripting/libraries.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import { isWord } from '../../redis/commands/parse/word.ts';
+import { isWord } from '../../redis/resp/parse/word.ts';
 import { newReader, newSkimmingReader } from '../files/dump-file.ts';
 import type { Context } from '../context.ts';
 import { PiazzaError, RefusedError } from '../../client/errors.ts';

@@ -4,7 +4,7 @@
  * evaluate it again, perhaps with another result.
  */
 import { EMPTY } from '../../common/util/empty.ts';
-import { isWord } from '../../redis/commands/parse/word.ts';
+import { isWord } from '../../redis/resp/parse/word.ts';
 
 type Args = readonly Buffer[];
 

@@ -8,7 +8,7 @@ import { slotOf } from '../../common/slot.ts';
 import { commandOf } from '../../redis/commands/registry.ts';
 import type { Part } from '../../redis/commands/part.ts';
 import { DumpError } from '../../redis/rdb/dump-error.ts';
-import type { DumpReader, DumpRecord } from '../../redis/rdb/reader.ts';
+import type { DumpReader, DumpRecord } from '../../redis/dumps/reader.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { DumpedLibraries } from '../cluster/dumped-libraries.ts';
 import { BAD_LIBRARY, type Kind, misfitOf, Misfits, MISSING } from '../misfits.ts';
@@ -20,7 +20,7 @@ import { SlotOrder } from './slot-order.ts';
 import type { BatchSender } from './batch-sender.ts';
 import { commandsOf } from './record-commands.ts';
 import type { SpoolReader } from './spool-reader.ts';
-import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
+import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 import { withoutSkipped, obstacleIn } from '../indexes/fitness.ts';
 
 export interface DumpDeps {

@@ -1,5 +1,5 @@
 /** Detects commands that Redis replicates verbatim, but that may give a different result in Piazza. */
-import { isWord } from '../../redis/commands/parse/word.ts';
+import { isWord } from '../../redis/resp/parse/word.ts';
 import type { Part } from '../../redis/commands/part.ts';
 
 /** Piazza's distances can differ from Redis' in the last digit, which changes what lies within a search area. */

@@ -20,7 +20,7 @@
 import { invariant } from '../../common/invariant.ts';
 import { Deque } from '../../common/util/deque.ts';
 import type { Part } from '../../redis/commands/part.ts';
-import { type Packed, Packer } from '../../redis/session/transactions/packed-commands.ts';
+import { type Packed, Packer } from '../../redis/frontend/transactions/packed-commands.ts';
 import { ApplyError } from './apply-error.ts';
 import { offsetAt } from './positions.ts';
 

@@ -4,7 +4,7 @@
  * Commands that treat each key independently (DEL, MSET) are split by partition. Any other command must have all its
  * keys in one partition, just as when a client sends it to Piazza.
  */
-import { isSwapdb } from '../../redis/types/generic/swap.ts';
+import { isSwapdb } from '../../redis/commands/generic/swap.ts';
 import { type Key, key } from '../../common/ids.ts';
 import { partitionOfKey } from '../../common/slot.ts';
 import { addAll } from '../../common/util/add-to.ts';

@@ -13,7 +13,7 @@
 import { type Slot, SLOTS } from '../../common/ids.ts';
 import { partitionOf } from '../../common/slot.ts';
 import type { Part } from '../../redis/commands/part.ts';
-import { type Packed, Packer } from '../../redis/session/transactions/packed-commands.ts';
+import { type Packed, Packer } from '../../redis/frontend/transactions/packed-commands.ts';
 
 /**
  * The bytes added during one sweep. Sorting helps only if a sweep has more keys than a replica writes in one

@@ -1,5 +1,5 @@
 /** Checks, before a live migration, whether Piazza can take over the search indexes of a source Redis. */
-import { isUnread } from '../../redis/rdb/indexes/catalog-item.ts';
+import { isUnread } from '../../redis/dumps/indexes/catalog-item.ts';
 import { obstacleIn, withoutSkipped } from '../indexes/fitness.ts';
 import { listIn, textIn } from '../indexes/info-reader.ts';
 import { catalogOfRedis, hidesAliases } from '../indexes/remote-catalog.ts';

@@ -4,8 +4,8 @@
  */
 import { key } from '../../common/ids.ts';
 import { isList, type Reply, Simple } from '../../common/reply.ts';
-import { KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
-import { isCollectionType } from '../../redis/types/table.ts';
+import { KEY_BYTES_MAX } from '../../common/limits.ts';
+import { isCollectionType } from '../../redis/datatypes/table.ts';
 import { type Kind, type Misfits, MISSING } from '../misfits.ts';
 import { AnswerError } from '../../client/errors.ts';
 import type { IsSkipped } from '../skipped-keys.ts';

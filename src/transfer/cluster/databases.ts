@@ -1,7 +1,7 @@
 /** Finds the databases of a cluster that have keys, for commands that process all databases. */
 import { DATABASES_MAX, EARLIER_DATABASES_MAX } from '../../common/ids.ts';
 import { RefusedError } from '../../client/errors.ts';
-import { HIDDEN_BY } from '../../redis/session/renamed-commands.ts';
+import { HIDDEN_BY } from '../../redis/frontend/session/renamed-commands.ts';
 import type { Context } from '../context.ts';
 
 const FIRST = '0';

@@ -5,15 +5,15 @@
  * written.
  */
 import { counted } from '../../common/text/amounts.ts';
-import type { DumpRecord } from '../../redis/rdb/reader.ts';
+import type { DumpRecord } from '../../redis/dumps/reader.ts';
 import { Failure } from '../../common/reply.ts';
 import {
   changedLibraries,
   type Library,
   libraryNameIn,
   noLibraries,
-} from '../../redis/scripting/libraries.ts';
-import { dumpOf, textsIn } from '../../redis/scripting/library-dump.ts';
+} from '../../redis/frontend/scripting/libraries.ts';
+import { dumpOf, textsIn } from '../../redis/frontend/scripting/library-dump.ts';
 import { AnswerError, RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 

@@ -4,7 +4,7 @@
  * A restore only adds users. The user who runs it already exists, and so cannot be locked out.
  */
 import { counted } from '../../common/text/amounts.ts';
-import { USERS_FIELD } from '../../redis/rdb/users-field.ts';
+import { USERS_FIELD } from '../../redis/dumps/users-field.ts';
 import type { Reply } from '../../common/reply.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';

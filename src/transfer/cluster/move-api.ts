@@ -17,7 +17,7 @@ import {
   type Packed,
   packedPieces,
   type Unpacked,
-} from '../../redis/session/transactions/packed-commands.ts';
+} from '../../redis/frontend/transactions/packed-commands.ts';
 import { hasKeys } from './databases.ts';
 import type { Context } from '../context.ts';
 import { AbortedError, AnswerError, PiazzaError, RefusedError } from '../../client/errors.ts';

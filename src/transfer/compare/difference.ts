@@ -1,7 +1,7 @@
 /** Says how a key differs between this cluster (`here`) and the other side (`there`). */
 import { counted } from '../../common/text/amounts.ts';
-import { libraryNameIn } from '../../redis/scripting/libraries.ts';
-import { jsonType } from '../../redis/types/json/type.ts';
+import { libraryNameIn } from '../../redis/frontend/scripting/libraries.ts';
+import { jsonType } from '../../redis/datatypes/json/type.ts';
 import type { Digest } from './digest.ts';
 
 /**

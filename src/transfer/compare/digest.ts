@@ -11,10 +11,16 @@ import { EMPTY } from '../../common/util/empty.ts';
 import { finalise, hash32 } from '../../common/util/hash.ts';
 import { Refusal } from '../../redis/keyspace/refusal.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
-import { checkHead, mergeInto } from '../../redis/types/hyperloglog/encoding.ts';
-import { REGISTERS } from '../../redis/types/hyperloglog/registers.ts';
-import { rowsOf } from '../../redis/types/stream/dumps/contents.ts';
-import { decodeDelivery, decodePosition, HEAD_KEY, lastIdIn, ROW } from '../../redis/types/stream/layout.ts';
+import { checkHead, mergeInto } from '../../redis/datatypes/hyperloglog/encoding.ts';
+import { REGISTERS } from '../../redis/datatypes/hyperloglog/registers.ts';
+import { rowsOf } from '../../redis/datatypes/stream/dumps/contents.ts';
+import {
+  decodeDelivery,
+  decodePosition,
+  HEAD_KEY,
+  lastIdIn,
+  ROW,
+} from '../../redis/datatypes/stream/layout.ts';
 import { type Part, unpacked } from '../parts.ts';
 import { documentHashOf } from './document-hash.ts';
 

@@ -5,9 +5,9 @@
  * since RedisJSON fills a deleted member's place with the last member.
  */
 import { finalise, fnv1aOfBytes, hash32 } from '../../common/util/hash.ts';
-import { isIntegerText } from '../../redis/types/json/text/numbers.ts';
-import * as sign from '../../redis/types/json/text/signs.ts';
-import { endOfValue } from '../../redis/types/json/text/skip.ts';
+import { isIntegerText } from '../../redis/datatypes/json/text/numbers.ts';
+import * as sign from '../../redis/datatypes/json/text/signs.ts';
+import { endOfValue } from '../../redis/datatypes/json/text/skip.ts';
 
 interface Place {
   at: number;

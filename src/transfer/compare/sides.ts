@@ -16,7 +16,7 @@ import { Tracking } from '../remote/tracking.ts';
 import { type Value, valuesOf } from '../remote/values.ts';
 import { differenceOf, isUnchanged, libraryDifferences, type Pair, sendsDurations } from './difference.ts';
 import { Digest } from './digest.ts';
-import { ALL_INDEXES, isUnread } from '../../redis/rdb/indexes/catalog-item.ts';
+import { ALL_INDEXES, isUnread } from '../../redis/dumps/indexes/catalog-item.ts';
 import { withoutSkipped } from '../indexes/fitness.ts';
 import { catalogDifferences } from '../indexes/differences.ts';
 import type { IsSkipped } from '../skipped-keys.ts';

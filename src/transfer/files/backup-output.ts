@@ -4,7 +4,7 @@
  * A file is rolled back by truncation. For a pipe, the records are held in memory. A partition too large to hold is
  * written anyway; if its snapshot is then interrupted, the backup fails without writing the dump's end marker.
  */
-import { DumpWriter } from '../../redis/rdb/writer.ts';
+import { DumpWriter } from '../../redis/dumps/writer.ts';
 import { type Family, VERSIONS } from '../../redis/rdb/opening.ts';
 import type { PartsWriter } from '../../redis/rdb/plain.ts';
 import { RefusedError } from '../../client/errors.ts';
@@ -12,7 +12,7 @@ import type { KeyRecord } from '../../common/key-record.ts';
 import type { Sink } from '../context.ts';
 import type { RecordSink } from '../pipeline.ts';
 import { KeptParts } from './kept-parts.ts';
-import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
+import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 
 const HELD_BYTES_MAX = 64 * 1024 * 1024;
 

@@ -1,13 +1,8 @@
 /** Reads a file that should be a Redis dump, and says what is wrong with it. */
 import { DumpError } from '../../redis/rdb/dump-error.ts';
-import { DumpReader, type DumpRecord } from '../../redis/rdb/reader.ts';
-import { TextMode } from '../../redis/rdb/text-mode.ts';
-import {
-  ELEMENTS_MAX,
-  PART_BYTES_MAX,
-  STRING_BYTES_MAX,
-  VALUE_BYTES_MAX,
-} from '../../redis/commands/limits.ts';
+import { DumpReader, type DumpRecord } from '../../redis/dumps/reader.ts';
+import { TextMode } from '../../redis/dumps/text-mode.ts';
+import { ELEMENTS_MAX, PART_BYTES_MAX, STRING_BYTES_MAX, VALUE_BYTES_MAX } from '../../common/limits.ts';
 import { Progress } from '../progress.ts';
 import type { KeptSource, World } from '../context.ts';
 

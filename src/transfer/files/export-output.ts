@@ -4,17 +4,17 @@
  */
 import { invariant } from '../../common/invariant.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
-import { PART_BYTES_MAX, VALUE_BYTES_MAX, withSpare } from '../../redis/commands/limits.ts';
+import { PART_BYTES_MAX, VALUE_BYTES_MAX, withSpare } from '../../common/limits.ts';
 import { isPagedString } from '../../redis/keyspace/strings/pieces.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
-import { type Collection, decodeCollection } from '../../redis/types/collection.ts';
-import { typeNamed } from '../../redis/types/table.ts';
-import { lengthOfPieces, stringOfPieces } from '../../redis/types/string/paged-type.ts';
+import { type Collection, decodeCollection } from '../../redis/datatypes/collection.ts';
+import { typeNamed } from '../../redis/datatypes/table.ts';
+import { lengthOfPieces, stringOfPieces } from '../../redis/datatypes/string/paged-type.ts';
 import type { Sink } from '../context.ts';
 import { isOneText } from '../load/large-collection.ts';
 import type { RecordSink } from '../pipeline.ts';
 import { libraryText, partText, recordText, searchText } from './ndjson.ts';
-import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
+import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 
 /**
  * The maximum size of a collection in one line. A single long element is cheap to join, and counts against the limit

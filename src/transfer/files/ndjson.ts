@@ -24,28 +24,28 @@
  * digits, and a comma may follow the object, as in an array with an object on each line.
  */
 import { decodeContents } from '../../redis/keyspace/record.ts';
-import { type Collection, isKnown, typeOfCollection } from '../../redis/types/collection.ts';
+import { type Collection, isKnown, typeOfCollection } from '../../redis/datatypes/collection.ts';
 import {
   type CollectionType,
   isCollectionType,
   typeNamed,
   typeOfRecord,
   typeWith,
-} from '../../redis/types/table.ts';
-import type { TypeDescriptor } from '../../redis/types/descriptor.ts';
+} from '../../redis/datatypes/table.ts';
+import type { TypeDescriptor } from '../../redis/datatypes/descriptor.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
-import { partsOfString } from '../../redis/types/string/paged-type.ts';
+import { partsOfString } from '../../redis/datatypes/string/paged-type.ts';
 import { Items } from '../../redis/rdb/values/items.ts';
 import { DATABASES_MAX } from '../../common/ids.ts';
 import { isUtf8 } from '../../common/io/plain-text.ts';
 import { contradictionIn, elementsIn, type Field, fieldsIn } from '../../common/util/json-fields.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import { messageOf } from '../../common/util/thrown.ts';
-import { doubleOf } from '../../redis/commands/parse/double.ts';
-import { ELEMENTS_MAX, PART_BYTES_MAX, VALUE_BYTES_MAX } from '../../redis/commands/limits.ts';
-import { general } from '../../redis/lua/numbers.ts';
+import { doubleOf } from '../../redis/resp/parse/double.ts';
+import { ELEMENTS_MAX, PART_BYTES_MAX, VALUE_BYTES_MAX } from '../../common/limits.ts';
+import { general } from '../../common/libc/numbers.ts';
 import type { FoundKey } from '../../client/scan-page.ts';
-import { type CatalogItem, itemOf } from '../../redis/rdb/indexes/catalog-item.ts';
+import { type CatalogItem, itemOf } from '../../redis/dumps/indexes/catalog-item.ts';
 
 export type ParsedRecord =
   /** A value that is too large for one write has several records. */

@@ -3,7 +3,7 @@
  * other. These commands never delete documents.
  */
 import { quoted } from '../../common/text/quoted.ts';
-import { type CatalogItem, fieldOf, isUnread } from '../../redis/rdb/indexes/catalog-item.ts';
+import { type CatalogItem, fieldOf, isUnread } from '../../redis/dumps/indexes/catalog-item.ts';
 import { type Field, HNSW_PRESET } from '../../redis/search/definition/definition.ts';
 import { commandOf, portableCommandsOf, wordsOf } from '../../redis/search/definition/words.ts';
 import { definitionOf } from './fitness.ts';

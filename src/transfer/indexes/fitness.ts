@@ -4,7 +4,7 @@
  */
 import { withoutPromise } from '../../common/fault.ts';
 import { Refusal } from '../../redis/keyspace/refusal.ts';
-import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
+import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 import type { Definition } from '../../redis/search/definition/definition.ts';
 import { parseDefinition } from '../../redis/search/definition/parser.ts';
 import { BAD_INDEX, Misfits } from '../misfits.ts';

@@ -1,6 +1,6 @@
 /** Turns the reply to FT.INFO of RediSearch or valkey-search, in RESP2, back into FT.CREATE. */
 import { isList, type Reply, Simple } from '../../common/reply.ts';
-import { type CatalogItem, unreadIndex } from '../../redis/rdb/indexes/catalog-item.ts';
+import { type CatalogItem, unreadIndex } from '../../redis/dumps/indexes/catalog-item.ts';
 import { FIELD_FLAGS, STOPWORDS_PRESET } from '../../redis/search/definition/definition.ts';
 import {
   commandOf,

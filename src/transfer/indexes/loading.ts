@@ -4,7 +4,7 @@
  */
 import { AnswerError, RefusedError } from '../../client/errors.ts';
 import { counted } from '../../common/text/amounts.ts';
-import { type CatalogItem, itemsIn } from '../../redis/rdb/indexes/catalog-item.ts';
+import { type CatalogItem, itemsIn } from '../../redis/dumps/indexes/catalog-item.ts';
 import { nameText } from '../apply/apply-error.ts';
 import type { Context } from '../context.ts';
 import { areEqual, byTitle, changesBetween, titleOf, isIndex } from './differences.ts';

@@ -3,7 +3,7 @@ import { EMPTY } from '../../common/util/empty.ts';
 import { Failure } from '../../common/reply.ts';
 import { checkCommand } from '../../redis/commands/check.ts';
 import type { Part } from '../../redis/commands/part.ts';
-import { isWord } from '../../redis/commands/parse/word.ts';
+import { isWord } from '../../redis/resp/parse/word.ts';
 import { commandOf } from '../../redis/search/definition/words.ts';
 import { ApplyError, nameText } from '../apply/apply-error.ts';
 import type { IsSkipped } from '../skipped-keys.ts';

@@ -2,7 +2,7 @@
 import { DATABASES_MAX } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { addAll } from '../../common/util/add-to.ts';
-import { ALL_INDEXES, type CatalogItem, unreadIndex } from '../../redis/rdb/indexes/catalog-item.ts';
+import { ALL_INDEXES, type CatalogItem, unreadIndex } from '../../redis/dumps/indexes/catalog-item.ts';
 import { commandOf } from '../../redis/search/definition/words.ts';
 import { infoFieldsIn, type Server } from '../remote/server.ts';
 import { onlyInDatabase0 } from './fitness.ts';

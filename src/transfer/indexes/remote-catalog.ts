@@ -13,7 +13,7 @@ import {
   type CatalogItem,
   itemsIn,
   unreadIndex,
-} from '../../redis/rdb/indexes/catalog-item.ts';
+} from '../../redis/dumps/indexes/catalog-item.ts';
 import { commandOf } from '../../redis/search/definition/words.ts';
 import { codeOf, detailOf } from '../../client/retry.ts';
 import type { Server } from '../remote/server.ts';

@@ -9,22 +9,22 @@
  */
 import { randomBytes } from 'node:crypto';
 
-import type { TypeDescriptor } from '../../redis/types/descriptor.ts';
+import type { TypeDescriptor } from '../../redis/datatypes/descriptor.ts';
 import { type Contents, decodeContents } from '../../redis/keyspace/record.ts';
-import type { DumpRecord } from '../../redis/rdb/reader.ts';
+import type { DumpRecord } from '../../redis/dumps/reader.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import { OK, type Reply } from '../../common/reply.ts';
 import { slotOf } from '../../common/slot.ts';
-import { PART_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { PART_BYTES_MAX } from '../../common/limits.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';
 import type { Context } from '../context.ts';
 import { TEXTS_MAX } from '../parts.ts';
 import { clusterSupports } from '../cluster/features.ts';
-import { typeOfRecord } from '../../redis/types/table.ts';
+import { typeOfRecord } from '../../redis/datatypes/table.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 

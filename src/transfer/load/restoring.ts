@@ -4,7 +4,7 @@
  * A string is written with SET, the fastest command, and a collection with RESTORE. A batch of strings without expiry
  * uses MSET, and any other batch uses a script.
  */
-import { payloadOf } from '../../redis/rdb/payload.ts';
+import { payloadOf } from '../../redis/dumps/payload.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import { RefusedError, UncertainError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';

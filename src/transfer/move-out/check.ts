@@ -10,7 +10,7 @@ import { inScope } from '../tasks.ts';
 import { keysInAll } from '../remote/keyspace.ts';
 import { ownEndpoints, Store } from '../remote/store.ts';
 import { outFindings } from './findings.ts';
-import { ALL_INDEXES } from '../../redis/rdb/indexes/catalog-item.ts';
+import { ALL_INDEXES } from '../../redis/dumps/indexes/catalog-item.ts';
 import { withoutSkipped } from '../indexes/fitness.ts';
 import { isIndex } from '../indexes/differences.ts';
 import { skippingIndexes, skipsKeys } from '../skipped-keys.ts';

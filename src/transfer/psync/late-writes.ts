@@ -8,7 +8,7 @@
 import { counted } from '../../common/text/amounts.ts';
 import { quoted } from '../../common/text/quoted.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import { RequestParser } from '../../redis/protocol/request.ts';
+import { RequestParser } from '../../redis/resp/request.ts';
 
 /** Replicated commands that are not client writes. `PFCOUNT` only updates a cache inside its value. */
 const HARMLESS = /^(?:PFCOUNT|PING|REPLCONF|SELECT|MULTI|EXEC|S?PUBLISH)$/;

@@ -2,8 +2,8 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 
-import { reasonOf } from '../../redis/protocol/io/client-connection.ts';
-import { encodeCommand } from '../../redis/protocol/writer.ts';
+import { reasonOf } from '../../redis/resp/io/client-connection.ts';
+import { encodeCommand } from '../../redis/resp/writer.ts';
 import { AbortedError } from '../../client/errors.ts';
 import { ConnectionError } from '../../client/io/replies.ts';
 import type { Words } from '../../client/words.ts';

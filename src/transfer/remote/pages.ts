@@ -1,9 +1,9 @@
 /** Reads a large value page by page, to bound this process's memory and to avoid blocking the server. */
 import { type Key, keyBytes } from '../../common/ids.ts';
 import { isList, type Reply } from '../../common/reply.ts';
-import { doubleOf } from '../../redis/commands/parse/double.ts';
+import { doubleOf } from '../../redis/resp/parse/double.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
-import { typeNamed, typeWith } from '../../redis/types/table.ts';
+import { typeNamed, typeWith } from '../../redis/datatypes/table.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Part } from '../parts.ts';
 import { type Database, FIRST_CURSOR, pageIn, strange, textsOf } from './database.ts';

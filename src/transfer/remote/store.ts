@@ -9,14 +9,14 @@ import { parseRedisAddress } from '../../common/address.ts';
 import { EARLIER_DATABASES_MAX, type Key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { Failure, isList, type Reply } from '../../common/reply.ts';
-import { textsIn } from '../../redis/scripting/library-dump.ts';
+import { textsIn } from '../../redis/frontend/scripting/library-dump.ts';
 import { isDisabled } from '../cluster/databases.ts';
 import type { Context } from '../context.ts';
 import { AnswerError, RefusedError, UnreachableError } from '../../client/errors.ts';
 import { aboutDataServer, type Endpoint, type Master, mastersOf, refusalOf, Server } from './server.ts';
 import { type Abilities, Database, NO_KEY } from './database.ts';
 import { COUNTED_TOGETHER, type KeyCount, type Keyspace, keyspaceOf, sumOfKeyspaces } from './keyspace.ts';
-import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
+import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 import { byTitle } from '../indexes/differences.ts';
 import { catalogOfPiazza, catalogOfRedis } from '../indexes/remote-catalog.ts';
 

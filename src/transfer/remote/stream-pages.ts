@@ -1,13 +1,13 @@
 /**
  * Reads a large stream with XINFO, XPENDING and XRANGE, and converts it to Piazza's rows
- * (`redis/types/stream/layout.ts`). The first part holds everything except the entries, so all pending ids are in
+ * (`redis/datatypes/stream/layout.ts`). The first part holds everything except the entries, so all pending ids are in
  * memory at once.
  */
 import { type Key, keyBytes } from '../../common/ids.ts';
 import { Failure, isList, type Reply } from '../../common/reply.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { checksum } from '../../common/util/checksum.ts';
-import { ID_MIN, type Id, idAfter, idText, parseId } from '../../redis/types/stream/id.ts';
+import { ID_MIN, type Id, idAfter, idText, parseId } from '../../redis/datatypes/stream/id.ts';
 import {
   decodeDelivery,
   encodeActivity,
@@ -24,9 +24,9 @@ import {
   type StreamRow,
   UNKNOWN,
   withId,
-} from '../../redis/types/stream/layout.ts';
-import { FIRST_SETTINGS } from '../../redis/types/stream/producer-layout.ts';
-import { streamType } from '../../redis/types/stream/type.ts';
+} from '../../redis/datatypes/stream/layout.ts';
+import { FIRST_SETTINGS } from '../../redis/datatypes/stream/producer-layout.ts';
+import { streamType } from '../../redis/datatypes/stream/type.ts';
 import type { Part } from '../parts.ts';
 import { type Database, strange, textsOf } from './database.ts';
 import { elementsPerPage } from './pages.ts';

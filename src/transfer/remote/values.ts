@@ -10,8 +10,8 @@
  */
 import { type Key, keyBytes } from '../../common/ids.ts';
 import { type Reply, Simple } from '../../common/reply.ts';
-import { PART_BYTES_MAX } from '../../redis/commands/limits.ts';
-import { isIntact } from '../../redis/rdb/payload.ts';
+import { PART_BYTES_MAX } from '../../common/limits.ts';
+import { isIntact } from '../../redis/dumps/payload.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Part } from '../parts.ts';
 import { type Database, strange } from './database.ts';

@@ -6,7 +6,7 @@ import type { Key } from '../../common/ids.ts';
 import type { Keyspace } from '../remote/keyspace.ts';
 import type { Listener } from '../remote/tracking.ts';
 import type { RemoteKey } from '../remote/values.ts';
-import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
+import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 
 export type Pages = AsyncIterable<readonly Key[]>;
 

@@ -7,9 +7,9 @@
  */
 import { keyBytes } from '../../common/ids.ts';
 import { slicesOf } from '../../common/util/slices.ts';
-import { PART_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { PART_BYTES_MAX } from '../../common/limits.ts';
 import { VERSIONS } from '../../redis/rdb/opening.ts';
-import { formatOfPayload } from '../../redis/rdb/payload.ts';
+import { formatOfPayload } from '../../redis/dumps/payload.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';
 import { commandsOfContents } from '../apply/record-commands.ts';

@@ -8,7 +8,7 @@ import { slotOf } from '../../common/slot.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { checksum } from '../../common/util/checksum.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
-import { contentOf } from '../../redis/rdb/payload.ts';
+import { contentOf } from '../../redis/dumps/payload.ts';
 import { WriteWindow } from '../window.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { batchesOf } from '../remote/database.ts';

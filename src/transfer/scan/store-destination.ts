@@ -3,7 +3,7 @@
  * the commands.
  */
 import type { Key } from '../../common/ids.ts';
-import { dumpOf } from '../../redis/scripting/library-dump.ts';
+import { dumpOf } from '../../redis/frontend/scripting/library-dump.ts';
 import { RefusedError } from '../../client/errors.ts';
 import { codeOf, detailOf } from '../../client/retry.ts';
 import type { Words } from '../../client/words.ts';
@@ -13,7 +13,7 @@ import type { RemoteKey } from '../remote/values.ts';
 import { keyText } from '../key-text.ts';
 import type { Destination, Pages } from './ends.ts';
 import { type Dialect, replacementOf } from './replacing.ts';
-import { type CatalogItem, ALL_INDEXES, isUnread } from '../../redis/rdb/indexes/catalog-item.ts';
+import { type CatalogItem, ALL_INDEXES, isUnread } from '../../redis/dumps/indexes/catalog-item.ts';
 import { SKIP_ADVICE, withoutSkipped } from '../indexes/fitness.ts';
 import { changesBetween } from '../indexes/differences.ts';
 import { refusalText } from '../indexes/loading.ts';

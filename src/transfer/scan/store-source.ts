@@ -8,7 +8,7 @@ import type { Store } from '../remote/store.ts';
 import { type Listener, Tracking } from '../remote/tracking.ts';
 import { type RemoteKey, valuesOf } from '../remote/values.ts';
 import type { Pages, Source } from './ends.ts';
-import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
+import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 import { withoutSkipped, obstacleIn } from '../indexes/fitness.ts';
 import { moveError } from '../move-error.ts';
 import type { IsSkipped } from '../skipped-keys.ts';

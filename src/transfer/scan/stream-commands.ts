@@ -6,9 +6,9 @@
  * The groups need RESTORE, because no other command can create a pending id whose entry was deleted.
  */
 import type { Words } from '../../client/words.ts';
-import { payloadOf } from '../../redis/rdb/payload.ts';
-import { recordOf, rowsOf } from '../../redis/types/stream/dumps/contents.ts';
-import { ID_MIN, idText } from '../../redis/types/stream/id.ts';
+import { payloadOf } from '../../redis/dumps/payload.ts';
+import { recordOf, rowsOf } from '../../redis/datatypes/stream/dumps/contents.ts';
+import { ID_MIN, idText } from '../../redis/datatypes/stream/id.ts';
 import {
   decodeFields,
   decodeHead,
@@ -17,8 +17,8 @@ import {
   HEAD_KEY,
   idIn,
   ROW,
-} from '../../redis/types/stream/layout.ts';
-import { streamType } from '../../redis/types/stream/type.ts';
+} from '../../redis/datatypes/stream/layout.ts';
+import { streamType } from '../../redis/datatypes/stream/type.ts';
 import type { Part } from '../parts.ts';
 
 /**

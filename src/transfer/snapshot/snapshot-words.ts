@@ -14,7 +14,7 @@ import type { Words } from '../../client/words.ts';
 import type { Context } from '../context.ts';
 import { Backoff } from './backoff.ts';
 import { Throttle } from './throttle.ts';
-import { type CatalogItem, itemsIn } from '../../redis/rdb/indexes/catalog-item.ts';
+import { type CatalogItem, itemsIn } from '../../redis/dumps/indexes/catalog-item.ts';
 
 const SNAPSHOT = [admin.word, admin.snapshot] as const;
 

@@ -5,7 +5,7 @@ import type { Status } from '../../../src/common/message/admin.ts';
 import type { Words } from '../../../src/client/words.ts';
 import { type Reply, Simple } from '../../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
-import { dumpOf } from '../../../src/redis/scripting/library-dump.ts';
+import { dumpOf } from '../../../src/redis/frontend/scripting/library-dump.ts';
 import { mapCluster, ringPicture, status, stringWorld } from '../string-world.ts';
 
 export const PARTITIONS = 4;

@@ -2,8 +2,8 @@ import { expect } from 'chai';
 
 import { RefusedError } from '../../../src/client/errors.ts';
 import type { Cluster } from '../../../src/cli/world.ts';
-import { encodeCollection } from '../../../src/redis/types/collection.ts';
-import { DumpReader } from '../../../src/redis/rdb/reader.ts';
+import { encodeCollection } from '../../../src/redis/datatypes/collection.ts';
+import { DumpReader } from '../../../src/redis/dumps/reader.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import { stringWorld, told } from '../string-world.ts';
 import { PARTITIONS, WAIT, GONE, Slaves, worldOf } from './backup-world.ts';

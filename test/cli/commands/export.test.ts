@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { RefusedError } from '../../../src/client/errors.ts';
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
-import { encodeCollection } from '../../../src/redis/types/collection.ts';
+import { encodeCollection } from '../../../src/redis/datatypes/collection.ts';
 import { ExportOutput } from '../../../src/transfer/files/export-output.ts';
 import { partText } from '../../../src/transfer/files/ndjson.ts';
 import { mapCluster, status as healthy, stringWorld, told } from '../string-world.ts';

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 
 import { RefusedError, UncertainError } from '../../../src/client/errors.ts';
-import { decodeCollection } from '../../../src/redis/types/collection.ts';
-import { valueIn } from '../../../src/redis/rdb/payload.ts';
+import { decodeCollection } from '../../../src/redis/datatypes/collection.ts';
+import { valueIn } from '../../../src/redis/dumps/payload.ts';
 import { OK } from '../../../src/common/reply.ts';
-import { dumpOf as libraryDumpOf, textsIn } from '../../../src/redis/scripting/library-dump.ts';
+import { dumpOf as libraryDumpOf, textsIn } from '../../../src/redis/frontend/scripting/library-dump.ts';
 import { dumpOf, sealed } from '../../redis/rdb/dump-bytes.ts';
 import { mapCluster, status as clusterStatus } from '../string-world.ts';
 import { instant, cluster, restored } from './restore-world.ts';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { Double, Failure, OK, Pairs } from '../../../src/common/reply.ts';
 import { rawReply, replyText } from '../../../src/cli/format/reply-text.ts';
 import { quoted } from '../../../src/common/text/quoted.ts';
-import { splitInline } from '../../../src/redis/protocol/inline.ts';
+import { splitInline } from '../../../src/redis/resp/inline.ts';
 
 const bytes = fc.uint8Array({ maxLength: 40 }).map((array) => Buffer.from(array));
 

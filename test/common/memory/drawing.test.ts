@@ -1,7 +1,7 @@
 /** Commands, scripts and indexing at a slave whose memory runs out. */
 import { expect } from 'chai';
 
-import { librariesFrom } from '../../../src/redis/scripting/libraries.ts';
+import { librariesFrom } from '../../../src/redis/frontend/scripting/libraries.ts';
 import { limitMemoryTo } from '../../../src/common/memory/limits.ts';
 import { type HandMemory, MIB, withMemory } from '../../support/fakes/hand-memory.ts';
 import { SearchingSlave } from '../../slave/search/searching-slave.ts';

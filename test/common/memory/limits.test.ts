@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { limitMemoryTo, scaledToMemory } from '../../../src/common/memory/limits.ts';
-import { Gathering } from '../../../src/redis/types/gathering.ts';
+import { Gathering } from '../../../src/redis/keyspace/gathering.ts';
 
 const MIB = 1 << 20;
 

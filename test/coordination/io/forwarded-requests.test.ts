@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { Failure, OK } from '../../../src/common/reply.ts';
 import { forwardedReplyOf } from '../../../src/coordination/io/forwarded-requests.ts';
-import { argsOf, textOf } from '../../redis/types/model.ts';
+import { argsOf, textOf } from '../../redis/datatypes/model.ts';
 
 const GONE = new Failure('ERR the leading coordination server is gone: try again soon');
 

@@ -7,8 +7,8 @@ import { loaded, settled, usersStatusOf } from '../../../src/coordination/settin
 import { configuredIn, storedFormOf } from '../../../src/coordination/settings/earlier-declarers.ts';
 import { digestOf } from '../../../src/coordination/settings/io/declarations.ts';
 import { withoutAbsent } from '../../../src/coordination/settings/machine-files.ts';
-import { changedUsers } from '../../../src/redis/users/change.ts';
-import { HASHED, isOpen, linesOf, openUsers, type Users, usersFrom } from '../../../src/redis/users/users.ts';
+import { changedUsers } from '../../../src/redis/acl/change.ts';
+import { HASHED, isOpen, linesOf, openUsers, type Users, usersFrom } from '../../../src/redis/acl/users.ts';
 import { directivesIn, type Directive } from '../../../src/server/config/directives.ts';
 import { usersChangeOf } from '../../../src/server/config/users.ts';
 import { ADMIN, APP, type File, hashed, lines, Machines, password, stepsOf, three } from './machines.ts';

@@ -10,8 +10,8 @@ import { digestOf } from '../../../src/coordination/settings/io/declarations.ts'
 import type { Declaration, Declarations } from '../../../src/coordination/settings/machine-files.ts';
 import { OwnFile } from '../../../src/coordination/settings/own-file.ts';
 import { newsOfUsers } from '../../../src/coordination/settings/users-news.ts';
-import { changedUsers } from '../../../src/redis/users/change.ts';
-import { linesOf, openUsers, type Users, usersFrom } from '../../../src/redis/users/users.ts';
+import { changedUsers } from '../../../src/redis/acl/change.ts';
+import { linesOf, openUsers, type Users, usersFrom } from '../../../src/redis/acl/users.ts';
 
 export type File = DeclaredUsers | undefined;
 

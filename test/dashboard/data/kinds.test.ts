@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { scriptOf } from '../../../src/dashboard/data/edit.ts';
 import { KINDS } from '../../../src/dashboard/data/kinds.ts';
-import { expectTalk, type Model, textOf } from '../../redis/types/model.ts';
+import { expectTalk, type Model, textOf } from '../../redis/datatypes/model.ts';
 
 /** The last one that Redis takes, with more digits than Lua prints. */
 const TIME = 2 ** 48 - 1;

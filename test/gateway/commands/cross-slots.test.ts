@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { instant } from '../../../src/common/time.ts';
 import { CrossSlots } from '../../../src/gateway/commands/cross-slots.ts';
-import { crossSlot, nonLocalKey } from '../../../src/redis/commands/errors.ts';
+import { crossSlot, nonLocalKey } from '../../../src/redis/resp/errors.ts';
 
 interface Refused {
   readonly id?: number;

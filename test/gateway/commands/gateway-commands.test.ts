@@ -1,8 +1,8 @@
 /** What the gateway makes of its clients' commands, in front of a machine that answers when it is told to. */
 import { expect } from 'chai';
 
-import type { UsersRequest } from '../../../src/redis/users/change.ts';
-import { usersFrom } from '../../../src/redis/users/users.ts';
+import type { UsersRequest } from '../../../src/redis/acl/change.ts';
+import { usersFrom } from '../../../src/redis/acl/users.ts';
 import { uncertain, type Uncertainty, withCause } from '../../../src/common/fault.ts';
 import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
 import type { GatewayHost } from '../../../src/gateway/commands/gateway-host.ts';
@@ -10,7 +10,7 @@ import type { Routed } from '../../../src/gateway/route.ts';
 import type { Forward } from '../../../src/gateway/state.ts';
 import { encodeSpans } from '../../../src/common/message/trace.ts';
 import { key } from '../../../src/common/ids.ts';
-import { HERE } from '../../../src/redis/session/tracking/tracking.ts';
+import { HERE } from '../../../src/redis/frontend/tracking/tracking.ts';
 import { Failure, OK } from '../../../src/common/reply.ts';
 import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
 import { dispatcherOptionsOf } from '../../support/fakes/dispatcher-options.ts';

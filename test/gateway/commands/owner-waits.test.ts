@@ -5,10 +5,10 @@ import { fault, lostPartitionCause } from '../../../src/common/fault.ts';
 import { partition } from '../../../src/common/ids.ts';
 import { Failure, NO_LIST, type Reply } from '../../../src/common/reply.ts';
 import { OwnerWaits } from '../../../src/gateway/commands/owner-waits.ts';
-import { encodeNotice } from '../../../src/redis/blocking/link-words.ts';
-import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
-import { decodeReply } from '../../../src/redis/protocol/scanner.ts';
-import { encodeReply } from '../../../src/redis/protocol/writer.ts';
+import { encodeNotice } from '../../../src/redis/frontend/blocking/link-words.ts';
+import type { Ticket } from '../../../src/redis/resp/answer-queue.ts';
+import { decodeReply } from '../../../src/redis/resp/scanner.ts';
+import { encodeReply } from '../../../src/redis/resp/writer.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
 
 const ONLY = partition(0);

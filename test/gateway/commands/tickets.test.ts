@@ -2,10 +2,10 @@
 import { expect } from 'chai';
 
 import { checkCommand } from '../../../src/redis/commands/check.ts';
-import { answerOfAll, type Queued } from '../../../src/redis/session/transactions/transaction.ts';
+import { answerOfAll, type Queued } from '../../../src/redis/frontend/transactions/transaction.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../../../src/common/reply.ts';
-import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
+import type { Ticket } from '../../../src/redis/resp/answer-queue.ts';
 import { after, completed, withNulls } from '../../../src/gateway/commands/tickets.ts';
 
 describe('tickets of the gateway', () => {

@@ -1,7 +1,7 @@
 /** Clients of a gateway that stands for one Redis, at the owner's machine and at another one, in a simulated cluster. */
 import { expect } from 'chai';
 
-import { usersFrom } from '../../../src/redis/users/users.ts';
+import { usersFrom } from '../../../src/redis/acl/users.ts';
 import { LIMITS } from '../../../src/slave/limits.ts';
 import type { Answer } from '../../judge/history.ts';
 import { OneRedis, type Talker } from '../../simulation/one-redis.ts';

@@ -1,7 +1,7 @@
 /** Sends encoded commands on a connection of their own, and keeps of the replies only what became of them. */
 import { connect } from 'node:net';
 
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 
 export type Outcome = 'served' | 'refused' | 'disconnected' | 'silent';
 

@@ -1,6 +1,6 @@
 /** A series is one kind of input at growing sizes. The seed chooses the series of each family, and their sizes. */
 import { below, type Prng } from '../../../src/common/util/prng.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 
 export interface Input {
   readonly title: string;

@@ -2,7 +2,7 @@
 import { connect } from 'node:net';
 
 import type { Address } from '../../../src/common/address.ts';
-import { decodeReply, ReplyScanner } from '../../../src/redis/protocol/scanner.ts';
+import { decodeReply, ReplyScanner } from '../../../src/redis/resp/scanner.ts';
 import { answerOf } from '../../judge/answer.ts';
 import type { Answer } from '../../judge/history.ts';
 import { commandBytes } from '../../support/clients/wire.ts';

@@ -13,7 +13,7 @@ export const caching: readonly Bug[] = [
     test: 'test/gateway/commands/hearing.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/command-news.ts',
+        file: 'src/slave/serving/notifications/command-news.ts',
         find: '[{ key: NO_KEY, events: staysBlocked ? WAITS : RAN, by }, ...marked]',
         replace: 'marked',
       },
@@ -23,10 +23,10 @@ export const caching: readonly Bug[] = [
     name: 'overtaken-read-stays-cached',
     rule: 'M10',
     leavesOut: "The next owner's report of a change comes before the report of the read, and nobody is told.",
-    test: 'test/redis/session/tracking/tracking.test.ts',
+    test: 'test/redis/frontend/tracking/tracking.test.ts',
     edits: [
       {
-        file: 'src/redis/session/tracking/tracking.ts',
+        file: 'src/redis/frontend/tracking/tracking.ts',
         find: 'this.#sources.mayBeOvertaken(key, source, number)',
         replace: 'false',
       },

@@ -124,7 +124,7 @@ const bugs: readonly Bug[] = [
     guardedBy: 'the judge: how far the clocks of a partition may lie apart, he forgives.',
     edits: [
       {
-        file: 'src/slave/serving/committed-reads.ts',
+        file: 'src/slave/serving/reads/committed-reads.ts',
         find: '  return isStrong ? redirect(state, partition, slot) : reply;\n',
         replace: '  return state.host.protocol === undefined ? redirect(state, partition, slot) : reply;\n',
       },

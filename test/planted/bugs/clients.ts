@@ -1,7 +1,7 @@
 /** The clients of several machines without one of their rules. */
 import type { Bug } from '../bug.ts';
 
-const test = 'test/redis/session/client/other-clients.test.ts';
+const test = 'test/redis/frontend/client/other-clients.test.ts';
 
 export const clients: readonly Bug[] = [
   {
@@ -11,7 +11,7 @@ export const clients: readonly Bug[] = [
       'CLIENT KILL succeeds, and the revoked user goes on writing at a machine that has not answered.',
     test,
     edits: [
-      { file: 'src/redis/session/client/client-questions.ts', find: 'silent.length > 0', replace: 'false' },
+      { file: 'src/redis/frontend/client/client-questions.ts', find: 'silent.length > 0', replace: 'false' },
     ],
   },
   {
@@ -21,7 +21,7 @@ export const clients: readonly Bug[] = [
     test,
     edits: [
       {
-        file: 'src/redis/session/client/own-clients.ts',
+        file: 'src/redis/frontend/client/own-clients.ts',
         find: 'version <= this.#pauseVersion',
         replace: 'version === this.#pauseVersion',
       },

@@ -2,8 +2,8 @@
 import type { Bug } from '../bug.ts';
 import { CRASHES, MORTALS } from '../worlds.ts';
 
-const TURN = 'src/slave/serving/write-batch.ts';
-const TEST = 'test/slave/serving/field-notes.test.ts';
+const TURN = 'src/slave/serving/writes/write-batch.ts';
+const TEST = 'test/slave/serving/writes/field-notes.test.ts';
 
 export const fields: readonly Bug[] = [
   {
@@ -14,7 +14,7 @@ export const fields: readonly Bug[] = [
     test: TEST,
     edits: [
       {
-        file: 'src/slave/serving/committed-reads.ts',
+        file: 'src/slave/serving/reads/committed-reads.ts',
         find: ' && lapsedAt <= table.stamp;\n',
         replace: ';\n',
       },

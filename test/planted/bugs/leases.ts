@@ -6,8 +6,8 @@ import { CRASHES, CUTS } from '../worlds.ts';
 const FENCING = 'src/coordination/reconfiguration/fencing.ts';
 const LEASES = 'src/slave/replication/leases.ts';
 const REPLICA = 'src/slave/replication/replica.ts';
-const AUTHORITY = 'src/slave/serving/authority.ts';
-const DATA_COMMANDS = 'src/slave/serving/data-commands.ts';
+const AUTHORITY = 'src/slave/serving/requests/authority.ts';
+const DATA_COMMANDS = 'src/slave/serving/commands/data-commands.ts';
 
 export const leases: readonly Bug[] = [
   {
@@ -28,7 +28,7 @@ export const leases: readonly Bug[] = [
     rule: 'P4',
     leavesOut:
       'Authority is looked at before a read and not after it: the process may have stood still in between.',
-    test: 'test/slave/serving/data-commands.test.ts',
+    test: 'test/slave/serving/commands/data-commands.test.ts',
     edits: [
       {
         file: DATA_COMMANDS,

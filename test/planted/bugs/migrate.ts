@@ -7,10 +7,10 @@ export const migrate: readonly Bug[] = [
     rule: 'W17',
     leavesOut:
       'A key that has come back with the same value is deleted, so two servers that swap it both lose it.',
-    test: 'test/redis/migrate/steps.test.ts',
+    test: 'test/redis/commands/migrate/steps.test.ts',
     edits: [
       {
-        file: 'src/redis/types/generic/dumps.ts',
+        file: 'src/redis/commands/generic/dumps.ts',
         find: '  writeSet.dumpedKeys(false)?.forget(stored);\n',
         replace: '',
       },
@@ -21,10 +21,10 @@ export const migrate: readonly Bug[] = [
     rule: 'W17',
     leavesOut:
       "A key that nobody has written is sent again after a failover, and undoes the target's writes.",
-    test: 'test/redis/migrate/migrations.test.ts',
+    test: 'test/redis/frontend/migrate/migrations.test.ts',
     edits: [
       {
-        file: 'src/redis/migrate/steps.ts',
+        file: 'src/redis/commands/migrate/steps.ts',
         find: 'return FATES.doubted;',
         replace: 'return FATES.written;',
       },

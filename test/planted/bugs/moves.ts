@@ -20,7 +20,7 @@ export const moves: readonly Bug[] = [
     test: SIMULATION,
     edits: [
       {
-        file: 'src/slave/serving/requests.ts',
+        file: 'src/slave/serving/requests/requests.ts',
         find: 'duringMove(state, writeSet, evaluate(state, writeSet, run, request))',
         replace: 'evaluate(state, writeSet, run, request)',
       },
@@ -51,7 +51,7 @@ export const moves: readonly Bug[] = [
     test: SIMULATION,
     edits: [
       {
-        file: 'src/redis/types/hash/timed-hash.ts',
+        file: 'src/redis/datatypes/hash/timed-hash.ts',
         find: 'isPast(time, this.#data.expiredUpTo)',
         replace: 'isPast(time, this.#data.now)',
       },

@@ -8,7 +8,7 @@ export const pages: readonly Bug[] = [
     leavesOut: 'Nobody notes that the pages of a deleted collection are useless.',
     edits: [
       {
-        file: 'src/slave/serving/write-batch.ts',
+        file: 'src/slave/serving/writes/write-batch.ts',
         find: '  return Array.from(roots, abandonment);\n',
         replace: '  return Array.from(roots, abandonment).slice(roots.size);\n',
       },

@@ -20,7 +20,7 @@ export const reads: readonly Bug[] = [
         replace: '  replica.clock = { stamp: heard, at: now };\n',
       },
       {
-        file: 'src/slave/serving/committed-reads.ts',
+        file: 'src/slave/serving/reads/committed-reads.ts',
         find: "  if (isOwner) return 'later';\n",
         replace: '  if (isOwner) return reply;\n',
       },
@@ -45,10 +45,10 @@ export const reads: readonly Bug[] = [
     name: 'expired-not-removed',
     rule: 'W4',
     leavesOut: 'A key whose time is over is answered absent before its removal is history.',
-    test: 'test/slave/serving/requests.test.ts',
+    test: 'test/slave/serving/requests/requests.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/committed-reads.ts',
+        file: 'src/slave/serving/reads/committed-reads.ts',
         find: "  if (isOwner) return 'later';\n",
         replace: '  if (isOwner) return reply;\n',
       },

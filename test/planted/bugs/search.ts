@@ -69,7 +69,9 @@ export const search: readonly Bug[] = [
     rule: 'Q11',
     leavesOut: 'A search that has to wait sees what its client has sent behind it.',
     test: COMMANDS,
-    edits: [{ file: `${SEARCH}/stepping.ts`, find: 'suspended.suspend();', replace: 'void 0;' }],
+    edits: [
+      { file: 'src/redis/frontend/search/stepping.ts', find: 'suspended.suspend();', replace: 'void 0;' },
+    ],
   },
   {
     name: 'search-without-uncommitted-writes',

@@ -1,12 +1,12 @@
 /** The settings and logs that the machines of one Redis share. */
 import type { Bug } from '../bug.ts';
 
-const SETTINGS = 'src/redis/pubsub/shared-settings.ts';
-const LOG = 'src/redis/session/info/numbered-log.ts';
+const SETTINGS = 'src/redis/mesh/shared-settings.ts';
+const LOG = 'src/common/numbered-log.ts';
 const STARTS = 'test/coordination/io/start-journals.test.ts';
 const MAXMEMORY = 'src/coordination/settings/maxmemory.ts';
-const MESH = 'test/redis/pubsub/mesh.test.ts';
-const LOGS = 'test/redis/session/info/shared-logs.test.ts';
+const MESH = 'test/redis/mesh/mesh.test.ts';
+const LOGS = 'test/redis/frontend/info/shared-logs.test.ts';
 
 export const sharing: readonly Bug[] = [
   {

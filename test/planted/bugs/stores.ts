@@ -196,7 +196,7 @@ export const stores: readonly Bug[] = [
     test: 'test/slave/log/patch.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/read-view.ts',
+        file: 'src/slave/serving/requests/read-view.ts',
         find: 'unlessBroken(host, table, () => this.find(key))?.value;',
         replace: 'lookup(host.tables, table, key)?.value;',
       },

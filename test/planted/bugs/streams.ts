@@ -2,7 +2,7 @@
 import type { Bug } from '../bug.ts';
 import { RESENDING } from '../worlds.ts';
 
-const [SOURCES, TESTS] = ['src/redis/types/stream', 'test/redis/types/stream'];
+const [SOURCES, TESTS] = ['src/redis/datatypes/stream', 'test/redis/datatypes/stream'];
 
 export const streams: readonly Bug[] = [
   {
@@ -93,10 +93,10 @@ export const streams: readonly Bug[] = [
     name: 'duplicate-by-the-target-of-a-move',
     rule: 'X9',
     leavesOut: 'The target of a move drops an entry because it still remembers the message.',
-    test: 'test/redis/types/stream/producers.test.ts',
+    test: 'test/redis/datatypes/stream/producers.test.ts',
     edits: [
       {
-        file: 'src/redis/types/stream/entries.ts',
+        file: 'src/redis/datatypes/stream/entries.ts',
         find: "writeSet.isFromSource ? addition.wanted === 'any' : known !== undefined",
         replace: 'known !== undefined',
       },

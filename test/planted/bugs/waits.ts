@@ -13,7 +13,7 @@ export const waits: readonly Bug[] = [
     test: BLOCKED,
     edits: [
       {
-        file: 'src/slave/serving/requests.ts',
+        file: 'src/slave/serving/requests/requests.ts',
         find: '    if (state.ready.size > 0) serveIfHeard(state, batch, replica, at);\n',
         replace: '',
       },
@@ -27,7 +27,7 @@ export const waits: readonly Bug[] = [
     test: 'test/simulation/waits.test.ts',
     edits: [
       {
-        file: 'src/redis/blocking/blocked-clients.ts',
+        file: 'src/redis/frontend/blocking/blocked-clients.ts',
         find: '    else this.#giveUp(blocked, ending);\n  }\n',
         replace: '    if (this.#isHere(blocked)) this.#giveUp(blocked, ending);\n  }\n',
       },
@@ -39,7 +39,13 @@ export const waits: readonly Bug[] = [
     leavesOut:
       'A blocking command that was sent again takes an element, although its client has left meanwhile.',
     test: 'test/slave/serving/blocking/gateway-waiters.test.ts',
-    edits: [{ file: 'src/slave/serving/requests.ts', find: 'hasLeft(request.waiter) ?', replace: 'false ?' }],
+    edits: [
+      {
+        file: 'src/slave/serving/requests/requests.ts',
+        find: 'hasLeft(request.waiter) ?',
+        replace: 'false ?',
+      },
+    ],
   },
   {
     name: 'short-wait-gets-nothing',
@@ -55,7 +61,11 @@ export const waits: readonly Bug[] = [
     leavesOut: 'Writes are not counted, so a key that was set and deleted again passes for unchanged.',
     test: WATCHING,
     edits: [
-      { file: 'src/slave/serving/watched-keys.ts', find: 'counter.writes === writes && ', replace: '' },
+      {
+        file: 'src/slave/serving/transactions/watched-keys.ts',
+        find: 'counter.writes === writes && ',
+        replace: '',
+      },
     ],
   },
   {
@@ -64,7 +74,13 @@ export const waits: readonly Bug[] = [
     leavesOut:
       'A WATCH is answered beside an uncommitted write that is counted already, so the client reads the old value.',
     test: WATCHING,
-    edits: [{ file: 'src/slave/serving/transactions.ts', find: ', awaitsWrites: true }', replace: ' }' }],
+    edits: [
+      {
+        file: 'src/slave/serving/transactions/transactions.ts',
+        find: ', awaitsWrites: true }',
+        replace: ' }',
+      },
+    ],
   },
   {
     name: 'watch-answered-by-the-tail',
@@ -73,14 +89,18 @@ export const waits: readonly Bug[] = [
       'In a chain, a WATCH behind an uncommitted write is answered when the tail says that it lacks that write.',
     test: WATCHING,
     edits: [
-      { file: 'src/slave/serving/requests.ts', find: '|| isPlaced ||', replace: '|| request.isBehind ||' },
+      {
+        file: 'src/slave/serving/requests/requests.ts',
+        find: '|| isPlaced ||',
+        replace: '|| request.isBehind ||',
+      },
     ],
   },
   {
     name: 'watch-outlasts-foreign-entries',
     rule: 'W12',
     leavesOut: 'An owner keeps its watches although its log has got writes that another owner evaluated.',
-    test: 'test/slave/serving/watches.test.ts',
+    test: 'test/slave/serving/transactions/watches.test.ts',
     edits: [
       {
         file: 'src/slave/replication/history.ts',

@@ -10,7 +10,7 @@ export const work: readonly Bug[] = [
     leavesOut: 'What a script has written before an error ended it stays.',
     edits: [
       {
-        file: 'src/redis/scripting/interpreter.ts',
+        file: 'src/redis/frontend/scripting/interpreter.ts',
         find: '!isKept(ending, errors) && !writeSet.isFromSource',
         replace: 'false',
       },
@@ -20,10 +20,10 @@ export const work: readonly Bug[] = [
     name: 'imitated-limit-undoes-transaction',
     rule: 'L3',
     leavesOut: "A limit is known by its text, so a script's own error undoes its transaction.",
-    test: 'test/redis/scripting/endings.test.ts',
+    test: 'test/redis/frontend/scripting/endings.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/transaction.ts',
+        file: 'src/slave/serving/transactions/transaction.ts',
         find: 'isLimit(reply)',
         replace: "reply.text.startsWith('LIMIT ')",
       },
@@ -33,17 +33,19 @@ export const work: readonly Bug[] = [
     name: 'passed-limit-keeps-transaction',
     rule: 'L3',
     leavesOut: 'A limit that a script passes on loses its kind, so the rest of its transaction is done.',
-    test: 'test/redis/scripting/endings.test.ts',
-    edits: [{ file: 'src/redis/scripting/endings.ts', find: 'passed.kind,', replace: "'ordinary'," }],
+    test: 'test/redis/frontend/scripting/endings.test.ts',
+    edits: [
+      { file: 'src/redis/frontend/scripting/endings.ts', find: 'passed.kind,', replace: "'ordinary'," },
+    ],
   },
   {
     name: 'long-script-overtaken',
     rule: 'L11',
     leavesOut: 'A script that is interrupted waits alone, so the commands behind it run first.',
-    test: 'test/redis/scripting/long-scripts.test.ts',
+    test: 'test/redis/frontend/scripting/long-scripts.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/requests.ts',
+        file: 'src/slave/serving/requests/requests.ts',
         find: '    parkForRest(state, replica, request);\n',
         replace: '    host.out.afterDurable(() => parkForRest(state, replica, request));\n',
       },
@@ -53,10 +55,10 @@ export const work: readonly Bug[] = [
     name: 'transaction-subscribes-late',
     rule: 'L12',
     leavesOut: 'SUBSCRIBE in a transaction begins only when the owner has answered, and misses messages.',
-    test: 'test/redis/session/transactions/stepwise-exec.test.ts',
+    test: 'test/redis/frontend/transactions/stepwise-exec.test.ts',
     edits: [
       {
-        file: 'src/redis/session/transactions/early-effects.ts',
+        file: 'src/redis/frontend/transactions/early-effects.ts',
         find: '    this.#subscribe();\n',
         replace: '',
       },
@@ -100,10 +102,10 @@ export const work: readonly Bug[] = [
     rule: 'W16',
     leavesOut:
       'Who has waited long enough is told so, though the owner is just being asked: the element that it gives is lost.',
-    test: 'test/redis/blocking/retrying-clients.test.ts',
+    test: 'test/redis/frontend/blocking/retrying-clients.test.ts',
     edits: [
       {
-        file: 'src/redis/blocking/retrying-clients.ts',
+        file: 'src/redis/frontend/blocking/retrying-clients.ts',
         find: "    if (!isUndecided(waiter)) this.#end(waiter, waiter.ending ?? 'timeout');\n",
         replace: "    this.#leave(waiter, 'timeout');\n",
       },

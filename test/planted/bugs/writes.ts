@@ -13,10 +13,10 @@ export const writes: readonly Bug[] = [
     rule: 'W1',
     leavesOut:
       'A turn fills several entries, and all of its writes are answered when the first one is committed.',
-    test: 'test/slave/serving/requests.test.ts',
+    test: 'test/slave/serving/requests/requests.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/write-batch.ts',
+        file: 'src/slave/serving/writes/write-batch.ts',
         find: 'drafted + (isNeeded ? 1 : 0)',
         replace: '(drafted > 0 ? 1 : isNeeded ? 1 : 0)',
       },
@@ -149,10 +149,10 @@ export const writes: readonly Bug[] = [
     rule: 'W1',
     leavesOut: 'A command that changes nothing is answered at once, though what it saw is only prepared.',
     worlds: RESENDING,
-    test: 'test/slave/serving/requests.test.ts',
+    test: 'test/slave/serving/requests/requests.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/requests.ts',
+        file: 'src/slave/serving/requests/requests.ts',
         find: '  const waiting = waitingOf(request, batch.seqOf(pendingEntry), reply, isLogged);\n',
         replace:
           '  if (!isLogged) {\n    state.host.out.answer(request.ticket, reply);\n    return undefined;\n  }\n  const waiting = waitingOf(request, batch.seqOf(pendingEntry), reply, isLogged);\n',
@@ -255,10 +255,10 @@ export const writes: readonly Bug[] = [
     rule: 'W2',
     leavesOut:
       "A slave answers what a gateway's link brings behind a refused command: it overtakes the refused one.",
-    test: 'test/slave/serving/data-commands.test.ts',
+    test: 'test/slave/serving/commands/data-commands.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/data-commands.ts',
+        file: 'src/slave/serving/commands/data-commands.ts',
         find: '    const isRefused = client.order?.isRefused(partition) ?? false;\n',
         replace: '    const isRefused = false;\n',
       },
@@ -269,10 +269,10 @@ export const writes: readonly Bug[] = [
     rule: 'P4',
     leavesOut:
       'A read whose leases ran out is evaluated again, though a later write of its own connection is done by now.',
-    test: 'test/slave/serving/data-commands.test.ts',
+    test: 'test/slave/serving/commands/data-commands.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/data-commands.ts',
+        file: 'src/slave/serving/commands/data-commands.ts',
         find: ' && line.last === ticket',
         replace: '',
       },
@@ -285,7 +285,7 @@ export const writes: readonly Bug[] = [
     test: 'test/redis/keyspace/database-map.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/read-view.ts',
+        file: 'src/slave/serving/requests/read-view.ts',
         find: 'this.#isCommitted ? undefined : prepared.get(DATABASE_MAP_KEY);',
         replace: '!prepared.isEmpty ? undefined : prepared.get(DATABASE_MAP_KEY);',
       },

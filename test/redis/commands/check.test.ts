@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { checkCommand, keysOf, slotOfKeys } from '../../../src/redis/commands/check.ts';
 import { facts } from '../../../src/redis/commands/facts.ts';
 import { commands } from '../../../src/redis/commands/registry.ts';
-import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/redis/commands/limits.ts';
+import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/common/limits.ts';
 import { key, SLOTS } from '../../../src/common/ids.ts';
 import { Failure } from '../../../src/common/reply.ts';
 import { slotOf } from '../../../src/common/slot.ts';

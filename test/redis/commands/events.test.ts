@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { changesOf } from '../../../src/redis/commands/events.ts';
 import { stamp } from '../../../src/common/time.ts';
-import { Model } from '../types/model.ts';
+import { Model } from '../datatypes/model.ts';
 
 const SAID: readonly (readonly [command: string, ...events: string[]])[] = [
   ['SET a 1', 'a set'],

@@ -1,24 +1,24 @@
 /** A connection and a process made of plain records, and commands said to them as text. */
-import { openUsers } from '../../../src/redis/users/users.ts';
+import { openUsers } from '../../../src/redis/acl/users.ts';
 import { interpreter, openAccounts } from '../../support/fakes/dispatcher-options.ts';
 import { checkCommand } from '../../../src/redis/commands/check.ts';
-import type { Standing } from '../../../src/redis/session/session.ts';
-import { ClientPause } from '../../../src/redis/session/client/client-pause.ts';
+import type { Standing } from '../../../src/redis/frontend/session/session.ts';
+import { ClientPause } from '../../../src/redis/frontend/client/client-pause.ts';
 import {
   type Session,
   sessionCommandOf,
   type SessionDeps,
-} from '../../../src/redis/session/session-commands.ts';
-import { CommandFigures } from '../../../src/redis/session/info/command-figures.ts';
-import { Settings } from '../../../src/redis/session/config/settings.ts';
-import { LatencyMonitor } from '../../../src/redis/session/info/latency-monitor.ts';
-import { SlowLog } from '../../../src/redis/session/info/slow-log.ts';
-import { Tracking } from '../../../src/redis/session/tracking/tracking.ts';
-import { BlockedClients } from '../../../src/redis/blocking/blocked-clients.ts';
-import { noLibraries } from '../../../src/redis/scripting/libraries.ts';
-import { ScriptBook } from '../../../src/redis/scripting/script-book.ts';
+} from '../../../src/redis/frontend/session/session-commands.ts';
+import { CommandFigures } from '../../../src/redis/frontend/info/command-figures.ts';
+import { Settings } from '../../../src/redis/settings/settings.ts';
+import { LatencyMonitor } from '../../../src/redis/frontend/info/latency-monitor.ts';
+import { SlowLog } from '../../../src/redis/frontend/info/slow-log.ts';
+import { Tracking } from '../../../src/redis/frontend/tracking/tracking.ts';
+import { BlockedClients } from '../../../src/redis/frontend/blocking/blocked-clients.ts';
+import { noLibraries } from '../../../src/redis/frontend/scripting/libraries.ts';
+import { ScriptBook } from '../../../src/redis/frontend/scripting/script-book.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
-import { encodeReply } from '../../../src/redis/protocol/writer.ts';
+import { encodeReply } from '../../../src/redis/resp/writer.ts';
 
 export interface FakeSession extends Session {
   isClosing: boolean;

@@ -4,8 +4,8 @@ import fc from 'fast-check';
 
 import { databaseOf, nameOf } from '../../../src/common/ids.ts';
 import { below, prng } from '../../../src/common/util/prng.ts';
-import { Model, textOf } from '../types/model.ts';
-import { randomCommands } from '../types/random-commands.ts';
+import { Model, textOf } from '../datatypes/model.ts';
+import { randomCommands } from '../datatypes/random-commands.ts';
 
 const DATABASES = [0, 1, 255];
 

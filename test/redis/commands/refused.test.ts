@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { facts } from '../../../src/redis/commands/facts.ts';
 import { adviceFor } from '../../../src/redis/commands/refused.ts';
-import { isAbsent } from '../../../src/redis/users/powers.ts';
+import { isAbsent } from '../../../src/redis/acl/powers.ts';
 import { wireOf } from './fake-session.ts';
 import { withoutAnswer } from './without-answer.ts';
 

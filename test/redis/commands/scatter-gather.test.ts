@@ -3,9 +3,9 @@ import { expect } from 'chai';
 
 import { scatterGatherOf } from '../../../src/redis/commands/key-listing.ts';
 import type { ScatterGather, Question } from '../../../src/redis/commands/scatter-gather.ts';
-import { flush } from '../../../src/redis/types/generic/flush-command.ts';
-import { matchesExactly } from '../../../src/redis/commands/glob.ts';
-import { ScanBook } from '../../../src/redis/commands/scan-book.ts';
+import { flush } from '../../../src/redis/commands/generic/flush-command.ts';
+import { matchesExactly } from '../../../src/common/glob/glob.ts';
+import { ScanBook } from '../../../src/redis/keyspace/scan-book.ts';
 import { fault, uncertain } from '../../../src/common/fault.ts';
 import { limitMemoryTo } from '../../../src/common/memory/limits.ts';
 import { key, type Key, keyBytes } from '../../../src/common/ids.ts';

@@ -1,14 +1,14 @@
 /** Keys that hold a collection, with the commands that are not about its type. */
 import { expect } from 'chai';
 
-import { decodeCollection, encodeCollection } from '../../../src/redis/types/collection.ts';
+import { decodeCollection, encodeCollection } from '../../../src/redis/datatypes/collection.ts';
 import { key } from '../../../src/common/ids.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
-import { Hash } from '../../../src/redis/types/hash/hash.ts';
-import { ELEMENTS_MAX } from '../../../src/redis/commands/limits.ts';
+import { Hash } from '../../../src/redis/datatypes/hash/hash.ts';
+import { ELEMENTS_MAX } from '../../../src/common/limits.ts';
 import { runOn } from '../../../src/redis/commands/run.ts';
-import { expectTalk, Model, textOf } from '../types/model.ts';
+import { expectTalk, Model, textOf } from '../datatypes/model.ts';
 
 const WRONG = 'WRONGTYPE Operation against a key holding the wrong kind of value';
 const [H, F, V] = ['h', 'f', 'v'].map((text) => Buffer.from(text)) as [Buffer, Buffer, Buffer]; // Three texts.

@@ -5,9 +5,9 @@ import { isHidden, key } from '../../../src/common/ids.ts';
 import { PAGE_ID_BYTES } from '../../../src/redis/keyspace/pages/page.ts';
 import { bytesOfEffect } from '../../../src/redis/keyspace/entry.ts';
 import { rootsOf } from '../../../src/redis/keyspace/pages/large.ts';
-import { encodeCollection } from '../../../src/redis/types/collection.ts';
+import { encodeCollection } from '../../../src/redis/datatypes/collection.ts';
 import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
-import { argsOf, expectTalk, Model, textOf } from '../types/model.ts';
+import { argsOf, expectTalk, Model, textOf } from '../datatypes/model.ts';
 
 const K = key(Buffer.from('k'));
 

@@ -10,7 +10,7 @@ import { checkCommand } from '../../../src/redis/commands/check.ts';
 import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
 import { changesOf } from '../../../src/redis/commands/events.ts';
 import { runPart } from '../../../src/redis/commands/part.ts';
-import { argsOf, expectTalk, Model, textOf } from '../types/model.ts';
+import { argsOf, expectTalk, Model, textOf } from '../datatypes/model.ts';
 
 function together(model: Model, lines: readonly string[], writeSet = new WriteSet(model)): Reply {
   const runLine = (line: string): Reply => {

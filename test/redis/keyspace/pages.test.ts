@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { isHidden, type Key } from '../../../src/common/ids.ts';
 import { Failure } from '../../../src/common/reply.ts';
-import { argsOf, Model } from '../types/model.ts';
+import { argsOf, Model } from '../datatypes/model.ts';
 
 const WANTING_FEW = `
   ZRANGEBYSCORE z -inf +inf LIMIT 0 10

@@ -10,8 +10,8 @@ import {
   Rows,
   Simple,
 } from '../../../src/common/reply.ts';
-import { decodeReply } from '../../../src/redis/protocol/scanner.ts';
-import { encodeReply } from '../../../src/redis/protocol/writer.ts';
+import { decodeReply } from '../../../src/redis/resp/scanner.ts';
+import { encodeReply } from '../../../src/redis/resp/writer.ts';
 import { ended, wireOf } from './scene.ts';
 
 const replies: Readonly<Record<string, Reply>> = {

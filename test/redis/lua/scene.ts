@@ -5,8 +5,8 @@ import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { type Limits, scriptMeterOf } from '../../../src/redis/lua/limits.ts';
 import { compile } from '../../../src/redis/lua/script.ts';
 import type { Ending, Task } from '../../../src/redis/lua/task.ts';
-import { encodeReply } from '../../../src/redis/protocol/writer.ts';
-import { Model } from '../types/model.ts';
+import { encodeReply } from '../../../src/redis/resp/writer.ts';
+import { Model } from '../datatypes/model.ts';
 
 export const KEYS = ['k'];
 export const ARGS = ['7', 'abc'];

@@ -1,6 +1,6 @@
 /** Small Redis dumps for tests, put together by hand from their parts. */
 import { Crc64 } from '../../../src/redis/rdb/crc64.ts';
-import { DumpReader, type DumpRecord } from '../../../src/redis/rdb/reader.ts';
+import { DumpReader, type DumpRecord } from '../../../src/redis/dumps/reader.ts';
 
 /** A part of a dump: bytes, single numbers, or a text as a string with its length. */
 export type Part = Buffer | number | string;

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
-import { decodeCollection } from '../../../src/redis/types/collection.ts';
-import { valueIn } from '../../../src/redis/rdb/payload.ts';
-import { DumpReader } from '../../../src/redis/rdb/reader.ts';
+import { decodeCollection } from '../../../src/redis/datatypes/collection.ts';
+import { valueIn } from '../../../src/redis/dumps/payload.ts';
+import { DumpReader } from '../../../src/redis/dumps/reader.ts';
 import { bytesOf, lengthOf, type Part, recordsIn, sealed } from './dump-bytes.ts';
 
 const [REDIS, VALKEY] = ['REDIS0014', 'VALKEY080'];

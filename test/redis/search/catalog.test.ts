@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { SearchingSlave } from '../../slave/search/searching-slave.ts';
-import { expectTalk } from '../types/model.ts';
+import { expectTalk } from '../datatypes/model.ts';
 import { searchModel } from './model.ts';
 
 describe('the catalog of search', () => {

@@ -1,12 +1,12 @@
 /** A `Model` with search. Its indexes follow its map as a slave's follow a table, and every command runs at once. */
 import { databaseOf, keyBytes } from '../../../src/common/ids.ts';
-import { nowhere } from '../../../src/redis/keyspace/nowhere.ts';
+import { nowhere } from '../../../src/redis/commands/nowhere.ts';
 import { NO_TIME } from '../../../src/redis/keyspace/time.ts';
 import { isDefinitionKey, nameIn } from '../../../src/redis/search/catalog.ts';
 import { runSearchCommand } from '../../../src/redis/search/commands/commands.ts';
 import { SearchState } from '../../../src/redis/search/commands/search-state.ts';
 import { Indexes } from '../../../src/redis/search/index/indexes.ts';
-import { Model } from '../types/model.ts';
+import { Model } from '../datatypes/model.ts';
 
 export function searchModel(bytesMax = Infinity): Model {
   const model = new Model();

@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 
 import { replyText } from '../../../src/cli/format/reply-text.ts';
-import { decodeReply } from '../../../src/redis/protocol/decoder.ts';
-import { splitInline } from '../../../src/redis/protocol/inline.ts';
-import { encodeReply } from '../../../src/redis/protocol/writer.ts';
+import { decodeReply } from '../../../src/redis/resp/decoder.ts';
+import { splitInline } from '../../../src/redis/resp/inline.ts';
+import { encodeReply } from '../../../src/redis/resp/writer.ts';
 import { textOf } from '../../support/source-tree.ts';
 import { searchModel } from './model.ts';
 

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { OK } from '../../../src/common/reply.ts';
-import { Settings } from '../../../src/redis/session/config/settings.ts';
+import { Settings } from '../../../src/redis/settings/settings.ts';
 import { directivesIn } from '../../../src/server/config/directives.ts';
 import { setupOf } from '../../../src/server/config/setup.ts';
 import { applySettings } from '../../../src/server/io/shown-settings.ts';

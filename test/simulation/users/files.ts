@@ -1,8 +1,8 @@
 /** The text of a simulated machine's `redis.conf` or users file, read and written by the production code. */
 import type { DeclaredUsers } from '../../../src/common/message/servers.ts';
-import { changedUsers, type UsersChange } from '../../../src/redis/users/change.ts';
-import { Mistake } from '../../../src/redis/users/rules.ts';
-import { linesOf, openUsers, type Users, usersIn } from '../../../src/redis/users/users.ts';
+import { changedUsers, type UsersChange } from '../../../src/redis/acl/change.ts';
+import { Mistake } from '../../../src/redis/acl/rules.ts';
+import { linesOf, openUsers, type Users, usersIn } from '../../../src/redis/acl/users.ts';
 import { directivesIn } from '../../../src/server/config/directives.ts';
 import { rewritten, userValuesOf } from '../../../src/server/config/rewriting.ts';
 import { type Setup, setupOf } from '../../../src/server/config/setup.ts';

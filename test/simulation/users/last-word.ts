@@ -5,7 +5,7 @@
  * An operator's words are commands, edits and saves. A password that a command has revoked returns only as the manual
  * says: from the configuration, once every machine has restarted or been edited.
  */
-import type { Users } from '../../../src/redis/users/users.ts';
+import type { Users } from '../../../src/redis/acl/users.ts';
 import { passwordsIn } from './files.ts';
 
 /** What happened to a machine's file. `at` is the simulated time. */

@@ -8,10 +8,10 @@ import { configuredIn, storedFormOf } from '../../../src/coordination/settings/e
 import { digestOf } from '../../../src/coordination/settings/io/declarations.ts';
 import type { Declaration } from '../../../src/coordination/settings/machine-files.ts';
 import { OwnFile } from '../../../src/coordination/settings/own-file.ts';
-import { linesOf, type Users, usersFrom } from '../../../src/redis/users/users.ts';
+import { linesOf, type Users, usersFrom } from '../../../src/redis/acl/users.ts';
 
 export { writtenUsersOf } from '../../../src/server/config/rewriting.ts';
-export { fileTextOf } from '../../../src/redis/users/users.ts';
+export { fileTextOf } from '../../../src/redis/acl/users.ts';
 export type { Declaration };
 
 /** The settings record of the metadata log. It is read anew for each change, as by a new leader. */

@@ -7,8 +7,8 @@
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import type { UsersNote } from '../../../src/common/users-notes.ts';
 import { areAlike } from '../../../src/coordination/settings/users-edit.ts';
-import type { UsersChange } from '../../../src/redis/users/change.ts';
-import { openUsers, type Users } from '../../../src/redis/users/users.ts';
+import type { UsersChange } from '../../../src/redis/acl/change.ts';
+import { openUsers, type Users } from '../../../src/redis/acl/users.ts';
 import { Dice } from '../../comparison/dice.ts';
 import { changed, File, hash, passwordsIn, type Style, STYLES } from './files.ts';
 import { LastWord, type Truth, type Word } from './last-word.ts';

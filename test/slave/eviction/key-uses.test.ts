@@ -7,7 +7,7 @@ import { instant } from '../../../src/common/time.ts';
 import { prng } from '../../../src/common/util/prng.ts';
 import { KeyUses } from '../../../src/slave/eviction/key-uses.ts';
 import { UseTable } from '../../../src/slave/eviction/use-table.ts';
-import { payloadOf } from '../../../src/redis/rdb/payload.ts';
+import { payloadOf } from '../../../src/redis/dumps/payload.ts';
 import { configuration, P } from '../../support/fakes/slave-bench.ts';
 import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 

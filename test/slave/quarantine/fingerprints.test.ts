@@ -3,8 +3,8 @@ import { expect } from 'chai';
 
 import type { Part } from '../../../src/redis/commands/part.ts';
 import { commandOf } from '../../../src/redis/commands/registry.ts';
-import { ScriptBook } from '../../../src/redis/scripting/script-book.ts';
-import { packedPieces, piecesOf } from '../../../src/redis/session/transactions/packed-commands.ts';
+import { ScriptBook } from '../../../src/redis/frontend/scripting/script-book.ts';
+import { packedPieces, piecesOf } from '../../../src/redis/frontend/transactions/packed-commands.ts';
 import { fingerprintOf, transactionFingerprintOf } from '../../../src/slave/quarantine/fingerprints.ts';
 
 const book = new ScriptBook();

@@ -1,14 +1,14 @@
 import { expect } from 'chai';
 
 import { MIB, withMemory } from '../../support/fakes/hand-memory.ts';
-import { changedByAll } from '../../../src/redis/users/rules.ts';
-import { NO_RULES, userWith } from '../../../src/redis/users/user.ts';
+import { changedByAll } from '../../../src/redis/acl/rules.ts';
+import { NO_RULES, userWith } from '../../../src/redis/acl/user.ts';
 import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 import { documents, SearchingSlave } from './searching-slave.ts';
 import { fingerprintOf } from '../../../src/slave/quarantine/fingerprints.ts';
-import { ScriptBook } from '../../../src/redis/scripting/script-book.ts';
+import { ScriptBook } from '../../../src/redis/frontend/scripting/script-book.ts';
 import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
-import { decodeReply } from '../../../src/redis/protocol/decoder.ts';
+import { decodeReply } from '../../../src/redis/resp/decoder.ts';
 import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
 import { dispatcherOptionsOf } from '../../support/fakes/dispatcher-options.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';

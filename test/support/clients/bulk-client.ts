@@ -1,7 +1,7 @@
 /** A client for commands and replies of any size. It gives replies as their bytes, and never sends anything again. */
 import { Deque } from '../../../src/common/util/deque.ts';
-import { ClientConnection } from '../../../src/redis/protocol/io/client-connection.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { ClientConnection } from '../../../src/redis/resp/io/client-connection.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 
 export type Words = readonly (string | Buffer)[];
 

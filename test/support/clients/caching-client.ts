@@ -1,8 +1,8 @@
 /** A client that keeps what it reads and forgets what it is told to forget, in the order in which it hears it: CLIENT TRACKING. */
 import type { Reply } from '../../../src/common/reply.ts';
-import { ClientConnection } from '../../../src/redis/protocol/io/client-connection.ts';
-import { decodeReply, SIGN } from '../../../src/redis/protocol/scanner.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { ClientConnection } from '../../../src/redis/resp/io/client-connection.ts';
+import { decodeReply, SIGN } from '../../../src/redis/resp/scanner.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import { HOST } from '../processes/cluster-processes.ts';
 
 interface Asked {

@@ -2,8 +2,8 @@
 import { connect, type Socket } from 'node:net';
 
 import type { Address } from '../../../src/common/address.ts';
-import { ReplyScanner } from '../../../src/redis/protocol/scanner.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { ReplyScanner } from '../../../src/redis/resp/scanner.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import { until } from '../processes/program.ts';
 
 export class Conversation {

@@ -1,7 +1,7 @@
 /** A connection to a real Redis: commands are sent in batches, and each answer comes back as its bytes. */
 import type { Socket } from 'node:net';
 
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 
 /** The end of the answer that begins here, or -1 if it is not all there yet. */
 function replyEnd(bytes: Buffer, at: number): number {

@@ -1,8 +1,8 @@
 /** A client that sees replies as they are on the wire, each as text. */
 import { connect, type Socket } from 'node:net';
 
-import { ReplyScanner } from '../../../src/redis/protocol/scanner.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { ReplyScanner } from '../../../src/redis/resp/scanner.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 
 export class ReplyWire {
   readonly #socket: Socket;

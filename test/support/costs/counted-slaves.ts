@@ -3,8 +3,8 @@
  * only count. No tick is fed, so there is no background work.
  */
 import { instant, stamp } from '../../../src/common/time.ts';
-import { RequestParser } from '../../../src/redis/protocol/request.ts';
-import { RespWriter } from '../../../src/redis/protocol/writer.ts';
+import { RequestParser } from '../../../src/redis/resp/request.ts';
+import { RespWriter } from '../../../src/redis/resp/writer.ts';
 import { decodePeer, encodePeer } from '../../../src/slave/peers/codec.ts';
 import { SlaveCommands } from '../../../src/slave/serving/commands/slave-commands.ts';
 import { step } from '../../../src/slave/slave.ts';

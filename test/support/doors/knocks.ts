@@ -6,8 +6,8 @@ import { text } from 'node:stream/consumers';
 import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 
 import { ECHO_REPLY, ECHO_REQUEST } from '../../../src/common/wire/echo.ts';
-import { ReplyScanner } from '../../../src/redis/protocol/scanner.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { ReplyScanner } from '../../../src/redis/resp/scanner.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import type { Network } from './network.ts';
 
 export interface Caller {

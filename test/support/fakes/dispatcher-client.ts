@@ -1,15 +1,15 @@
 /**
  * A client at a dispatcher, without a socket.
  *
- * As in `redis/protocol/io/connection.ts` each command is claimed by one answer, in order, and a command that is held back comes
- * again after `resume`, with all behind it.
+ * As in `redis/frontend/connections/io/connection.ts` each command is claimed by one answer, in order, and a command
+ * that is held back comes again after `resume`, with all behind it.
  */
 import { invariant } from '../../../src/common/invariant.ts';
 import type { Reply } from '../../../src/common/reply.ts';
-import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
-import type { Request } from '../../../src/redis/protocol/request.ts';
-import { encodeCommand, encodeReply } from '../../../src/redis/protocol/writer.ts';
-import type { DispatcherConnection } from '../../../src/redis/session/dispatcher.ts';
+import type { Ticket } from '../../../src/redis/resp/answer-queue.ts';
+import type { Request } from '../../../src/redis/resp/request.ts';
+import { encodeCommand, encodeReply } from '../../../src/redis/resp/writer.ts';
+import type { DispatcherConnection } from '../../../src/redis/frontend/session/dispatcher.ts';
 import { fakeSession } from '../../redis/commands/fake-session.ts';
 import { divertible } from './divertible.ts';
 

@@ -1,11 +1,11 @@
 /** What a dispatcher needs to know of its process, where no test asks for it. It also works in a browser. */
-import { Accounts } from '../../../src/redis/users/accounts.ts';
-import { openUsers } from '../../../src/redis/users/users.ts';
+import { Accounts } from '../../../src/redis/acl/accounts.ts';
+import { openUsers } from '../../../src/redis/acl/users.ts';
 import type { Clock } from '../../../src/common/runner.ts';
-import type { DispatcherOptions } from '../../../src/redis/session/dispatcher.ts';
-import { Interpreter } from '../../../src/redis/scripting/interpreter.ts';
-import { Settings } from '../../../src/redis/session/config/settings.ts';
-import { DatasetState } from '../../../src/redis/session/dataset-state.ts';
+import type { DispatcherOptions } from '../../../src/redis/frontend/session/dispatcher.ts';
+import { Interpreter } from '../../../src/redis/frontend/scripting/interpreter.ts';
+import { Settings } from '../../../src/redis/settings/settings.ts';
+import { DatasetState } from '../../../src/redis/frontend/session/dataset-state.ts';
 
 /** There is only the user `default`, and no password. */
 export function openAccounts(): Accounts {

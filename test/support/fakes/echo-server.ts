@@ -4,8 +4,8 @@ import { connect, type Socket } from 'node:net';
 
 import { expect } from 'chai';
 
-import { DEFAULT_USER } from '../../../src/redis/users/user.ts';
-import { openUsers } from '../../../src/redis/users/users.ts';
+import { DEFAULT_USER } from '../../../src/redis/acl/user.ts';
+import { openUsers } from '../../../src/redis/acl/users.ts';
 import { OK } from '../../../src/common/reply.ts';
 import {
   type Request,
@@ -15,8 +15,8 @@ import {
   type RespServerOptions,
   serveResp,
   type Ticket,
-} from '../../../src/redis/protocol/io/server.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+} from '../../../src/redis/frontend/connections/io/server.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import type { Input } from '../../../src/common/wire/in-place.ts';
 
 /** The kinds of sockets that this machine has. Both must pass every test. */

@@ -10,7 +10,7 @@ import { Failure } from '../../../src/common/reply.ts';
 import { slotOf } from '../../../src/common/slot.ts';
 import { type Instant, instant } from '../../../src/common/time.ts';
 import type { ClusterSettings, Configuration, View } from '../../../src/common/view.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import { route, type Routed } from '../../../src/gateway/route.ts';
 import { largeLinkOf, type LinkName } from '../../../src/gateway/state.ts';
 import {

@@ -1,12 +1,12 @@
 /** A dispatcher whose users can be changed at once, as if there were no other server. Whatever is allowed is answered. */
-import type { Accounts } from '../../../src/redis/users/accounts.ts';
-import { changedUsers, usersRequestIn } from '../../../src/redis/users/change.ts';
-import { Mistake } from '../../../src/redis/users/rules.ts';
-import { openUsers, type Users } from '../../../src/redis/users/users.ts';
+import type { Accounts } from '../../../src/redis/acl/accounts.ts';
+import { changedUsers, usersRequestIn } from '../../../src/redis/acl/change.ts';
+import { Mistake } from '../../../src/redis/acl/rules.ts';
+import { openUsers, type Users } from '../../../src/redis/acl/users.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
-import { type Client, Dispatcher } from '../../../src/redis/session/dispatcher.ts';
-import { Transaction } from '../../../src/redis/session/transactions/transaction.ts';
+import { type Client, Dispatcher } from '../../../src/redis/frontend/session/dispatcher.ts';
+import { Transaction } from '../../../src/redis/frontend/transactions/transaction.ts';
 import { DispatcherClient } from './dispatcher-client.ts';
 import { accountsOf } from '../accounts.ts';
 import { dispatcherOptionsOf } from './dispatcher-options.ts';

@@ -1,6 +1,6 @@
 /** A slave's dispatcher during a move. It hears of the move as its machine does, so only the owner's own checks are at work. */
 import type { MoveStage } from '../../../src/common/move.ts';
-import { packedPieces } from '../../../src/redis/session/transactions/packed-commands.ts';
+import { packedPieces } from '../../../src/redis/frontend/transactions/packed-commands.ts';
 import { wakeAt } from '../../../src/slave/slave.ts';
 import { countKeys } from '../../../src/slave/tables/tables.ts';
 import { SlaveDispatcher } from './slave-dispatcher.ts';

@@ -1,5 +1,5 @@
 /** The largest JSON documents, and the paths that cost most in them. */
-import { VALUE_BYTES_MAX } from '../../../src/redis/commands/limits.ts';
+import { VALUE_BYTES_MAX } from '../../../src/common/limits.ts';
 
 /** Room for brackets, and for what a command adds. */
 const BYTES_MAX = 0.9 * VALUE_BYTES_MAX;

@@ -1,5 +1,5 @@
 /** The largest commands of a form (`forms.ts`), or a share of their size. */
-import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/redis/commands/limits.ts';
+import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/common/limits.ts';
 
 const WORDS_MAX = 2 ** 21 - 16;
 

@@ -4,8 +4,8 @@ import { connect, type Socket } from 'node:net';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { respLimits } from '../../../src/redis/protocol/io/server.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { respLimits } from '../../../src/redis/frontend/connections/io/server.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { memoryOf } from '../../support/processes/memory.ts';
 import { until } from '../../support/processes/program.ts';

@@ -13,11 +13,11 @@ import { Cluster, Redis } from 'ioredis';
 import { createClient, createCluster } from 'redis';
 
 import { PiazzaClient } from '../../../src/client/client.ts';
-import { ClientTls } from '../../../src/redis/protocol/io/client-tls.ts';
+import { ClientTls } from '../../../src/redis/frontend/connections/io/client-tls.ts';
 import { ClusterSecret } from '../../../src/common/io/cluster-secret.ts';
 import { createLog } from '../../../src/common/io/log.ts';
-import type { RespLimits, RespServer } from '../../../src/redis/protocol/io/server.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import type { RespLimits, RespServer } from '../../../src/redis/frontend/connections/io/server.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import { Authority } from '../../support/certificates.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { Echo, RawClient, serveEcho, settled, SOCKETS } from '../../support/fakes/echo-server.ts';

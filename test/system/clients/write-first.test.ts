@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 
 import { expect } from 'chai';
 
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import { HOST } from '../../support/processes/cluster-processes.ts';
 import { sharedCluster } from '../../support/processes/shared-cluster.ts';
 import { runTool } from '../../support/processes/tools.ts';

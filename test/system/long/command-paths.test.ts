@@ -1,9 +1,12 @@
-/** The transcripts of `test/redis/types`, through each path of a command (ARCHITECTURE.md). All must answer as the first does. */
+/**
+ * The transcripts of `test/redis/datatypes`, through each path of a command (ARCHITECTURE.md). All must answer as the
+ * first does.
+ */
 import { connect } from 'node:net';
 
 import { expect } from 'chai';
 
-import { argsOf } from '../../redis/types/model.ts';
+import { argsOf } from '../../redis/datatypes/model.ts';
 import { RedisConnection } from '../../support/clients/redis-connection.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
@@ -14,7 +17,9 @@ const LEFT_OUT =
   /rand|spop|ttl|expire|\b(p?setex|[ep]x|[ep]xat|idle|idletime|freq|block|swapdb|b[lrz]\w*(pop|move)\w*|restore)\b|x(pending|info|claim|autoclaim)|xadd.*\*/i;
 
 /** Without their answers, and without the lines that are computed or left out. */
-const transcripts = filesBelow('test/redis/types', '.test.ts')
+const transcripts = ['test/redis/datatypes', 'test/redis/commands/generic']
+  .flatMap((folder) => filesBelow(folder, '.test.ts'))
+  .concat(['gathering', 'answer-part', 'strings/paged-string'].map((name) => `test/redis/keyspace/${name}.test.ts`))
   .flatMap((file) => [...textOf(file).matchAll(/`(\n[^`]*→[^`]*)`/g)])
   .map(([, text]) =>
     text

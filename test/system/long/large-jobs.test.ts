@@ -1,7 +1,7 @@
 /** What was taken arrives, however large it is, also when its owner dies before it has answered. */
 import { expect } from 'chai';
 
-import { decodeReply } from '../../../src/redis/protocol/scanner.ts';
+import { decodeReply } from '../../../src/redis/resp/scanner.ts';
 import { isList } from '../../../src/common/reply.ts';
 import { beginningOf, BulkClient, type Words } from '../../support/clients/bulk-client.ts';
 import { ClusterProcesses } from '../../support/processes/cluster-processes.ts';

@@ -15,7 +15,7 @@ import { stamp } from '../../../src/common/time.ts';
 import { timeOf } from '../../../src/redis/keyspace/time.ts';
 import { dataKey, expiryKey } from '../../../src/slave/log/store-layout.ts';
 import { StoredSnapshot } from '../../../src/slave/serving/backup/stored-snapshot.ts';
-import { GONE } from '../../../src/slave/serving/scan.ts';
+import { GONE } from '../../../src/slave/serving/reads/scan.ts';
 import type { Effect } from '../../../src/redis/keyspace/write-set.ts';
 import { AnswerCache } from '../../../src/slave/tables/answer-cache.ts';
 import { Checkpoint } from '../../../src/slave/tables/checkpoint.ts';

@@ -10,7 +10,7 @@ import { setFlagsFromString } from 'node:v8';
 import { expect } from 'chai';
 
 import { below, prng } from '../../../src/common/util/prng.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import { CountedSlaves } from '../../support/costs/counted-slaves.ts';
 import { watchHeap } from '../../support/costs/heap.ts';
 

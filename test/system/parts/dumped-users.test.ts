@@ -7,7 +7,7 @@ import { expect } from 'chai';
 
 import { usersField } from '../../../src/transfer/cluster/dumped-users.ts';
 import type { Context } from '../../../src/cli/commands/command.ts';
-import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
+import { DumpWriter } from '../../../src/redis/dumps/writer.ts';
 import { mapCluster, stringWorld } from '../../cli/string-world.ts';
 import { hasTool, runTool } from '../../support/processes/tools.ts';
 

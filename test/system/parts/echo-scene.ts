@@ -1,6 +1,6 @@
 /** An echo server with its clients, for each test of the `describe` that calls this. */
 import { expect } from 'chai';
-import type { RespLimits, RespServer } from '../../../src/redis/protocol/io/server.ts';
+import type { RespLimits, RespServer } from '../../../src/redis/frontend/connections/io/server.ts';
 import { Echo, RawClient, serveEcho, settled, type SOCKETS } from '../../support/fakes/echo-server.ts';
 
 export function echoScene(kind: (typeof SOCKETS)[number]) {

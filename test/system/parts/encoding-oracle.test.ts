@@ -5,9 +5,9 @@
 import { expect } from 'chai';
 
 import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
-import { encodeReply } from '../../../src/redis/protocol/writer.ts';
-import { Settings } from '../../../src/redis/session/config/settings.ts';
-import { argsOf, Model } from '../../redis/types/model.ts';
+import { encodeReply } from '../../../src/redis/resp/writer.ts';
+import { Settings } from '../../../src/redis/settings/settings.ts';
+import { argsOf, Model } from '../../redis/datatypes/model.ts';
 import { RedisConnection } from '../../support/clients/redis-connection.ts';
 import { connected, describeWith, startServer, valkey9 } from '../../support/processes/real-redis.ts';
 

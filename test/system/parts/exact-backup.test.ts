@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Cluster, Redis } from 'ioredis';
 
-import { DumpReader } from '../../../src/redis/rdb/reader.ts';
+import { DumpReader } from '../../../src/redis/dumps/reader.ts';
 import { key } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { decodeKeyRanges } from '../../../src/common/message/admin.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { clientsMaxOf } from '../../../src/redis/protocol/io/open-files.ts';
+import { clientsMaxOf } from '../../../src/redis/frontend/connections/io/open-files.ts';
 import { RawClient, SOCKETS } from '../../support/fakes/echo-server.ts';
 import { FakeCoordination } from '../../support/fakes/fake-coordination.ts';
 import { freePort } from '../../support/processes/free-port.ts';

@@ -5,8 +5,8 @@ import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 
 import { epoch, type Partition, partition, type SlaveId, slaveId, storeId } from '../../../src/common/ids.ts';
-import { type RespServer, serveResp } from '../../../src/redis/protocol/io/server.ts';
-import { Settings } from '../../../src/redis/session/config/settings.ts';
+import { type RespServer, serveResp } from '../../../src/redis/frontend/connections/io/server.ts';
+import { Settings } from '../../../src/redis/settings/settings.ts';
 import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import type { SlaveRecord, View } from '../../../src/common/view.ts';
@@ -15,7 +15,7 @@ import { serveGateway } from '../../../src/gateway/io/gateway-server.ts';
 import { openAccounts } from '../../support/fakes/dispatcher-options.ts';
 import { settings } from '../../support/fakes/gateway-world.ts';
 import { until } from '../../support/processes/program.ts';
-import { DatasetState } from '../../../src/redis/session/dataset-state.ts';
+import { DatasetState } from '../../../src/redis/frontend/session/dataset-state.ts';
 
 const PARTITIONS = 4;
 const REQUEST_TIMEOUT_MS = 600;

@@ -2,10 +2,10 @@
 import { expect } from 'chai';
 
 import { below, prng } from '../../../src/common/util/prng.ts';
-import { encodeReply } from '../../../src/redis/protocol/writer.ts';
-import { mergeInto } from '../../../src/redis/types/hyperloglog/encoding.ts';
-import { REGISTERS } from '../../../src/redis/types/hyperloglog/registers.ts';
-import { argsOf, Model } from '../../redis/types/model.ts';
+import { encodeReply } from '../../../src/redis/resp/writer.ts';
+import { mergeInto } from '../../../src/redis/datatypes/hyperloglog/encoding.ts';
+import { REGISTERS } from '../../../src/redis/datatypes/hyperloglog/registers.ts';
+import { argsOf, Model } from '../../redis/datatypes/model.ts';
 import { RedisConnection } from '../../support/clients/redis-connection.ts';
 import { connected, describeWith, startValkey, valkey9 } from '../../support/processes/real-redis.ts';
 

@@ -1,8 +1,8 @@
 /** Large replies take turns. This needs a timer, but no socket. */
 import { expect } from 'chai';
 
-import { Admission } from '../../../src/redis/protocol/admission.ts';
-import { LargeReplies } from '../../../src/redis/protocol/io/large-replies.ts';
+import { Admission } from '../../../src/redis/frontend/connections/admission.ts';
+import { LargeReplies } from '../../../src/redis/frontend/connections/io/large-replies.ts';
 import { until } from '../../support/processes/program.ts';
 
 /** So many that it never counts as too slow. */

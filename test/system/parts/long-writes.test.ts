@@ -6,7 +6,7 @@ import { expect } from 'chai';
 
 import { socketsOf, takeOver } from '../../../src/common/io/sockets/sockets.ts';
 import { SLICE_BYTES } from '../../../src/common/util/slices.ts';
-import { ClientConnection } from '../../../src/redis/protocol/io/client-connection.ts';
+import { ClientConnection } from '../../../src/redis/resp/io/client-connection.ts';
 
 const SLICES = 6;
 const LONG = Buffer.alloc(SLICES * SLICE_BYTES + 1, 'x');

@@ -8,10 +8,10 @@ import { spawnSync } from 'node:child_process';
 
 import { expect } from 'chai';
 
-import { CATEGORIES, powersIn } from '../../../src/redis/users/powers.ts';
+import { CATEGORIES, powersIn } from '../../../src/redis/acl/powers.ts';
 import { commandOf, commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
 import { prng } from '../../../src/common/util/prng.ts';
-import { randomCommands } from '../../redis/types/random-commands.ts';
+import { randomCommands } from '../../redis/datatypes/random-commands.ts';
 import type { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
 import { GuardedDispatcher } from '../../support/fakes/guarded-dispatcher.ts';
 import { connected, type RealRedis, startRedis } from '../../support/processes/real-redis.ts';

@@ -9,31 +9,31 @@ import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
 
 import { checkCommand } from '../../../src/redis/commands/check.ts';
-import { sessionCommandOf } from '../../../src/redis/session/session-commands.ts';
-import { description } from '../../../src/redis/session/command-listing.ts';
-import { STRING_BYTES_MAX } from '../../../src/redis/commands/limits.ts';
+import { sessionCommandOf } from '../../../src/redis/frontend/session/session-commands.ts';
+import { description } from '../../../src/redis/frontend/session/command-listing.ts';
+import { STRING_BYTES_MAX } from '../../../src/common/limits.ts';
 import { facts } from '../../../src/redis/commands/facts.ts';
 import { redisFacts } from '../../../src/redis/commands/redis-facts.ts';
 import { key, keyIn } from '../../../src/common/ids.ts';
 import { type Prng, prng } from '../../../src/common/util/prng.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
-import { encodeReply, type Protocol } from '../../../src/redis/protocol/writer.ts';
+import { encodeReply, type Protocol } from '../../../src/redis/resp/writer.ts';
 import { fakeSession, depsOf } from '../../redis/commands/fake-session.ts';
 import { withoutAnswer } from '../../redis/commands/without-answer.ts';
-import { Model } from '../../redis/types/model.ts';
+import { Model } from '../../redis/datatypes/model.ts';
 import {
   keys as generalKeys,
   type RandomCommands,
   randomCommands,
-} from '../../redis/types/random-commands.ts';
-import { geoKeys } from '../../redis/types/random-geo.ts';
-import { hyperLogLogKeys } from '../../redis/types/random-hyperloglogs.ts';
-import { listKeys } from '../../redis/types/random-lists.ts';
-import { randomRedis8Commands } from '../../redis/types/random-redis-8.ts';
-import { setKeys } from '../../redis/types/random-sets.ts';
-import { sortedSetKeys } from '../../redis/types/random-sorted-sets.ts';
-import { streamKeys } from '../../redis/types/random-streams.ts';
+} from '../../redis/datatypes/random-commands.ts';
+import { geoKeys } from '../../redis/datatypes/random-geo.ts';
+import { hyperLogLogKeys } from '../../redis/datatypes/random-hyperloglogs.ts';
+import { listKeys } from '../../redis/datatypes/random-lists.ts';
+import { randomRedis8Commands } from '../../redis/datatypes/random-redis-8.ts';
+import { setKeys } from '../../redis/datatypes/random-sets.ts';
+import { sortedSetKeys } from '../../redis/datatypes/random-sorted-sets.ts';
+import { streamKeys } from '../../redis/datatypes/random-streams.ts';
 import { ClusterProcesses } from '../../support/processes/cluster-processes.ts';
 import { CONNECTION_LINES } from '../../support/connection-lines.ts';
 import {

@@ -3,8 +3,8 @@ import { networkInterfaces } from 'node:os';
 
 import { expect } from 'chai';
 
-import { type RespLimits, serveResp } from '../../../src/redis/protocol/io/server.ts';
-import { requestLimits } from '../../../src/redis/protocol/request.ts';
+import { type RespLimits, serveResp } from '../../../src/redis/frontend/connections/io/server.ts';
+import { requestLimits } from '../../../src/redis/resp/request.ts';
 import { OK } from '../../../src/common/reply.ts';
 import { Echo, RawClient, settled, SOCKETS, TAKEN } from '../../support/fakes/echo-server.ts';
 import { echoScene } from './echo-scene.ts';

@@ -7,8 +7,8 @@ import { promisify } from 'node:util';
 
 import { expect } from 'chai';
 
-import type { RespServer } from '../../../src/redis/protocol/io/server.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import type { RespServer } from '../../../src/redis/frontend/connections/io/server.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import { Echo, RawClient, serveEcho, settled, SOCKETS } from '../../support/fakes/echo-server.ts';
 
 const run = promisify(execFile);

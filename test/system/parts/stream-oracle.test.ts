@@ -4,17 +4,17 @@ import { expect } from 'chai';
 import { prng } from '../../../src/common/util/prng.ts';
 import { type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
-import { decodeReply } from '../../../src/redis/protocol/scanner.ts';
-import { encodeReply } from '../../../src/redis/protocol/writer.ts';
-import { argsOf, Model, textOf } from '../../redis/types/model.ts';
-import { type Args, drawFrom } from '../../redis/types/random-commands.ts';
+import { decodeReply } from '../../../src/redis/resp/scanner.ts';
+import { encodeReply } from '../../../src/redis/resp/writer.ts';
+import { argsOf, Model, textOf } from '../../redis/datatypes/model.ts';
+import { type Args, drawFrom } from '../../redis/datatypes/random-commands.ts';
 import {
   NACK_FORMS,
   PRODUCER_FORMS,
   REDIS_8_FORMS,
   streamMakers,
   TIMED_FORMS,
-} from '../../redis/types/random-streams.ts';
+} from '../../redis/datatypes/random-streams.ts';
 import { RedisConnection } from '../../support/clients/redis-connection.ts';
 import {
   connected,

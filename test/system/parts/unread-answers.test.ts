@@ -1,8 +1,8 @@
 /** Clients that do not read their answers, or read them late: nothing hangs, nothing is lost, and there is a limit. */
 import { expect } from 'chai';
 
-import type { RespLimits, RespServer } from '../../../src/redis/protocol/io/server.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import type { RespLimits, RespServer } from '../../../src/redis/frontend/connections/io/server.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import { Echo, RawClient, serveEcho, settled, SOCKETS } from '../../support/fakes/echo-server.ts';
 
 for (const kind of SOCKETS)

@@ -7,10 +7,10 @@ import { mock } from 'node:test';
 
 import { expect } from 'chai';
 
-import type { UsersChange } from '../../../src/redis/users/change.ts';
-import { linesOf, usersFrom } from '../../../src/redis/users/users.ts';
+import type { UsersChange } from '../../../src/redis/acl/change.ts';
+import { linesOf, usersFrom } from '../../../src/redis/acl/users.ts';
 import { createLog } from '../../../src/common/io/log.ts';
-import { passwords } from '../../../src/redis/users/io/passwords.ts';
+import { passwords } from '../../../src/redis/acl/io/passwords.ts';
 import type { DeclaredUsers } from '../../../src/common/message/servers.ts';
 import { declaredUsersOf, UsersFiles } from '../../../src/coordination/settings/io/users-files.ts';
 import { usersBy } from '../../../src/coordination/settings/merged-users.ts';

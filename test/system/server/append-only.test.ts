@@ -4,8 +4,8 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
-import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
+import { DumpWriter } from '../../../src/redis/dumps/writer.ts';
 import { askOnce } from '../../support/clients/asking.ts';
 import { type PiazzaServer, piazzaServers, removeAll } from '../../support/processes/piazza-servers.ts';
 import { until } from '../../support/processes/program.ts';

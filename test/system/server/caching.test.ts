@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net';
 
 import { expect } from 'chai';
 
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { until } from '../../support/processes/program.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { textOfSize } from '../../redis/types/json/document-records.ts';
+import { textOfSize } from '../../redis/datatypes/json/document-records.ts';
 import { archiveOutput, startArchiver, untilArchived } from '../../support/archive/programs.ts';
 import { type PiazzaServer, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { type Program, programFile } from '../../support/processes/program.ts';

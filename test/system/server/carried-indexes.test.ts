@@ -6,8 +6,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
-import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
+import { DumpWriter } from '../../../src/redis/dumps/writer.ts';
 import { archiveOutput, startArchiver, untilArchived } from '../../support/archive/programs.ts';
 import {
   type PiazzaServer,

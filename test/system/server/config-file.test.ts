@@ -7,11 +7,11 @@ import { expect } from 'chai';
 
 import { createLog } from '../../../src/common/io/log.ts';
 import type { RewriteStep } from '../../../src/common/maxmemory.ts';
-import { type Named, NO_REWRITE } from '../../../src/redis/session/config/rewrites.ts';
-import { Settings } from '../../../src/redis/session/config/settings.ts';
-import { Accounts } from '../../../src/redis/users/accounts.ts';
-import { passwords } from '../../../src/redis/users/io/passwords.ts';
-import { usersFrom } from '../../../src/redis/users/users.ts';
+import { type Named, NO_REWRITE } from '../../../src/redis/settings/rewrites.ts';
+import { Settings } from '../../../src/redis/settings/settings.ts';
+import { Accounts } from '../../../src/redis/acl/accounts.ts';
+import { passwords } from '../../../src/redis/acl/io/passwords.ts';
+import { usersFrom } from '../../../src/redis/acl/users.ts';
 import { readServerCommandLine } from '../../../src/server/config/io/command-line.ts';
 import { RedisConf } from '../../../src/server/config/io/config-file.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
+import { DumpWriter } from '../../../src/redis/dumps/writer.ts';
 import { askOnce } from '../../support/clients/asking.ts';
 import { type PiazzaServer, piazzaServers, removeAll } from '../../support/processes/piazza-servers.ts';
 import { until } from '../../support/processes/program.ts';

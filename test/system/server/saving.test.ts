@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { newReader } from '../../../src/transfer/files/dump-file.ts';
-import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
+import { DumpWriter } from '../../../src/redis/dumps/writer.ts';
 import { askOnce } from '../../support/clients/asking.ts';
 import {
   type PiazzaServer,

@@ -1,8 +1,8 @@
 /** Transactions with commands that have no keys: the bytes at every port of three machines are those of Valkey. */
 import { expect } from 'chai';
 
-import { sha1 } from '../../../src/redis/lua/sha1.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { sha1 } from '../../../src/common/util/sha1.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { until } from '../../support/processes/program.ts';
 import {

@@ -8,8 +8,8 @@ import type { KeyRecord } from '../../../src/common/key-record.ts';
 import { partitionOfKey } from '../../../src/common/slot.ts';
 import { hash32 } from '../../../src/common/util/hash.ts';
 import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
-import { encodeCollection } from '../../../src/redis/types/collection.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
+import { encodeCollection } from '../../../src/redis/datatypes/collection.ts';
 import { DUMP_OFFSET, dumpOf, Scene, type Setting, streamOf } from './scene.ts';
 
 const string = (name: string, more: Partial<KeyRecord> = {}): KeyRecord => ({

@@ -13,9 +13,9 @@ import { failedInBatch } from '../../../src/common/move.ts';
 import { OK, type Reply } from '../../../src/common/reply.ts';
 import { EMPTY } from '../../../src/common/util/empty.ts';
 import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
-import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
-import { commandsIn } from '../../../src/redis/session/transactions/packed-commands.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
+import { DumpWriter } from '../../../src/redis/dumps/writer.ts';
+import { commandsIn } from '../../../src/redis/frontend/transactions/packed-commands.ts';
 
 export const DUMP_OFFSET = 1_000;
 

@@ -4,10 +4,10 @@ import { differenceOf, libraryDifferences } from '../../../src/transfer/compare/
 import { Digest } from '../../../src/transfer/compare/digest.ts';
 import type { Part } from '../../../src/transfer/parts.ts';
 import { encodeContents } from '../../../src/redis/keyspace/record.ts';
-import { payloadOf } from '../../../src/redis/rdb/payload.ts';
-import { EMPTY_HYPERLOGLOG, encoded } from '../../../src/redis/types/hyperloglog/encoding.ts';
-import { REGISTERS } from '../../../src/redis/types/hyperloglog/registers.ts';
-import { type CollectionType, typeWith } from '../../../src/redis/types/table.ts';
+import { payloadOf } from '../../../src/redis/dumps/payload.ts';
+import { EMPTY_HYPERLOGLOG, encoded } from '../../../src/redis/datatypes/hyperloglog/encoding.ts';
+import { REGISTERS } from '../../../src/redis/datatypes/hyperloglog/registers.ts';
+import { type CollectionType, typeWith } from '../../../src/redis/datatypes/table.ts';
 
 const NOW = 1_000_000;
 

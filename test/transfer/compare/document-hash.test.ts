@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 
-import { payloadOf } from '../../../src/redis/rdb/payload.ts';
+import { payloadOf } from '../../../src/redis/dumps/payload.ts';
 import { differenceOf } from '../../../src/transfer/compare/difference.ts';
 import { Digest } from '../../../src/transfer/compare/digest.ts';
-import { documentRecord } from '../../redis/types/json/document-records.ts';
+import { documentRecord } from '../../redis/datatypes/json/document-records.ts';
 
 describe('the difference between two JSON documents', () => {
   function digestOf(text: string): Digest {

@@ -2,10 +2,10 @@ import { expect } from 'chai';
 
 import type { KeyRecord } from '../../../src/common/key-record.ts';
 import type { Family } from '../../../src/redis/rdb/opening.ts';
-import { type Collection, encodeCollection } from '../../../src/redis/types/collection.ts';
-import { idOf } from '../../../src/redis/types/stream/id.ts';
-import * as layout from '../../../src/redis/types/stream/layout.ts';
-import { partsOfString } from '../../../src/redis/types/string/paged-type.ts';
+import { type Collection, encodeCollection } from '../../../src/redis/datatypes/collection.ts';
+import { idOf } from '../../../src/redis/datatypes/stream/id.ts';
+import * as layout from '../../../src/redis/datatypes/stream/layout.ts';
+import { partsOfString } from '../../../src/redis/datatypes/string/paged-type.ts';
 import { BackupOutput } from '../../../src/transfer/files/backup-output.ts';
 import { newReader } from '../../../src/transfer/files/dump-file.ts';
 

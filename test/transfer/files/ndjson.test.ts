@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { parseRecord, recordText } from '../../../src/transfer/files/ndjson.ts';
-import { decodeCollection } from '../../../src/redis/types/collection.ts';
-import { type CollectionType, typeNamed } from '../../../src/redis/types/table.ts';
+import { decodeCollection } from '../../../src/redis/datatypes/collection.ts';
+import { type CollectionType, typeNamed } from '../../../src/redis/datatypes/table.ts';
 import { Items } from '../../../src/redis/rdb/values/items.ts';
 
 const bytes = fc.uint8Array({ maxLength: 40 }).map((array) => Buffer.from(array));

@@ -2,8 +2,8 @@ import { expect } from 'chai';
 
 import type { Words } from '../../../src/client/words.ts';
 import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
-import { decodeReply } from '../../../src/redis/protocol/decoder.ts';
-import { encodeReply } from '../../../src/redis/protocol/writer.ts';
+import { decodeReply } from '../../../src/redis/resp/decoder.ts';
+import { encodeReply } from '../../../src/redis/resp/writer.ts';
 import { catalogDifferences } from '../../../src/transfer/indexes/differences.ts';
 import { obstacleIn } from '../../../src/transfer/indexes/fitness.ts';
 import { listIn } from '../../../src/transfer/indexes/info-reader.ts';

@@ -1,11 +1,11 @@
 /** For each type: payloads for RESTORE and commands, with counters, ids, scores and times from the corners. */
 import { Crc64 } from '../../../src/redis/rdb/crc64.ts';
 import { exactLengthOf } from '../../../src/redis/rdb/plain.ts';
-import { packNode } from '../../../src/redis/types/stream/dumps/rdb-node.ts';
-import { idOf } from '../../../src/redis/types/stream/id.ts';
-import * as layout from '../../../src/redis/types/stream/layout.ts';
+import { packNode } from '../../../src/redis/datatypes/stream/dumps/rdb-node.ts';
+import { idOf } from '../../../src/redis/datatypes/stream/id.ts';
+import * as layout from '../../../src/redis/datatypes/stream/layout.ts';
 import { bytesOf, lengthOf, type Part } from '../../redis/rdb/dump-bytes.ts';
-import type { Draw } from '../../redis/types/random-commands.ts';
+import type { Draw } from '../../redis/datatypes/random-commands.ts';
 
 export type Words = readonly (string | Buffer | bigint)[];
 

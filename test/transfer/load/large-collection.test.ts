@@ -5,11 +5,11 @@ import { keyBeside, LargeCollection } from '../../../src/transfer/load/large-col
 import { RefusedError } from '../../../src/client/errors.ts';
 import { OK, type Reply } from '../../../src/common/reply.ts';
 import { slotOf } from '../../../src/common/slot.ts';
-import { KEY_BYTES_MAX } from '../../../src/redis/commands/limits.ts';
-import { recordOf } from '../../../src/redis/types/stream/dumps/contents.ts';
-import { encodeHead, FIRST_HEAD, HEAD_KEY } from '../../../src/redis/types/stream/layout.ts';
-import { streamType } from '../../../src/redis/types/stream/type.ts';
-import { encodeCollection } from '../../../src/redis/types/collection.ts';
+import { KEY_BYTES_MAX } from '../../../src/common/limits.ts';
+import { recordOf } from '../../../src/redis/datatypes/stream/dumps/contents.ts';
+import { encodeHead, FIRST_HEAD, HEAD_KEY } from '../../../src/redis/datatypes/stream/layout.ts';
+import { streamType } from '../../../src/redis/datatypes/stream/type.ts';
+import { encodeCollection } from '../../../src/redis/datatypes/collection.ts';
 import { bytesOf, dumpOf, lengthOf } from '../../redis/rdb/dump-bytes.ts';
 import { mapCluster, status, stringWorld, told, type Told } from '../../cli/string-world.ts';
 

@@ -5,7 +5,7 @@ import type { Context } from '../../../src/transfer/context.ts';
 import { RefusedError, UncertainError } from '../../../src/client/errors.ts';
 import { OK, type Reply } from '../../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
-import { encodeCollection } from '../../../src/redis/types/collection.ts';
+import { encodeCollection } from '../../../src/redis/datatypes/collection.ts';
 import { mapCluster, stringWorld } from '../../cli/string-world.ts';
 
 /** The cluster has as many. */

@@ -9,15 +9,15 @@ import type { KeyRecord } from '../../../src/common/key-record.ts';
 import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { prng } from '../../../src/common/util/prng.ts';
-import { PART_BYTES_MAX } from '../../../src/redis/commands/limits.ts';
+import { PART_BYTES_MAX } from '../../../src/common/limits.ts';
 import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
 import { NEVER } from '../../../src/redis/keyspace/time.ts';
-import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
-import { shiftedRecord } from '../../../src/redis/types/collection.ts';
+import { DumpWriter } from '../../../src/redis/dumps/writer.ts';
+import { shiftedRecord } from '../../../src/redis/datatypes/collection.ts';
 import { interpreter } from '../../support/fakes/dispatcher-options.ts';
 import { recordsIn } from '../../redis/rdb/dump-bytes.ts';
-import { argsOf, Model, textOf } from '../../redis/types/model.ts';
-import { drawFrom } from '../../redis/types/random-commands.ts';
+import { argsOf, Model, textOf } from '../../redis/datatypes/model.ts';
+import { drawFrom } from '../../redis/datatypes/random-commands.ts';
 import { type Extremes, extremesOf, mutated, payloadWith, type Words } from './extreme-values.ts';
 
 /** With a hash tag, a key in the same slot is found at once. */

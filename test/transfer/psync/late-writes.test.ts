@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { LateWrites, type Removed, removedIn } from '../../../src/transfer/psync/late-writes.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 
 function namedIn(bySource: Removed | undefined, ...commands: readonly string[]): readonly string[] {
   const late = new LateWrites();

@@ -5,8 +5,8 @@ import type { Value } from '../../../src/transfer/remote/values.ts';
 import type { Words } from '../../../src/client/words.ts';
 import type { Key } from '../../../src/common/ids.ts';
 import { encodeContents } from '../../../src/redis/keyspace/record.ts';
-import { payloadOf } from '../../../src/redis/rdb/payload.ts';
-import { type CollectionType, typeWith } from '../../../src/redis/types/table.ts';
+import { payloadOf } from '../../../src/redis/dumps/payload.ts';
+import { type CollectionType, typeWith } from '../../../src/redis/datatypes/table.ts';
 
 function dumped(name: CollectionType, words: readonly string[], scores: readonly number[] = []): Value {
   const value = encodeContents(typeWith(name, scores), false, {

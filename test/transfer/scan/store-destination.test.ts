@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { itemsIn } from '../../../src/redis/rdb/indexes/catalog-item.ts';
+import { itemsIn } from '../../../src/redis/dumps/indexes/catalog-item.ts';
 import { StoreDestination } from '../../../src/transfer/scan/store-destination.ts';
 
 const definitionOf = (name: string): Buffer[] =>

@@ -2,7 +2,7 @@
 import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { checkCommand } from '../../../redis/commands/check.ts';
-import { innermostAt } from '../../../redis/commands/piazza/subcommands.ts';
+import { innermostAt } from '../../../redis/resp/piazza/subcommands.ts';
 import { commandOf, specIn } from '../../../redis/commands/registry.ts';
 
 type Args = readonly Buffer[];

@@ -21,7 +21,7 @@ import { bytesText } from '../../../common/text/amounts.ts';
 import { integer, list, optional, record, REFUSED, type Shape, text } from '../../../common/wire/shape.ts';
 import type { CommandNames } from '../../../redis/commands/command-names.ts';
 import { neverHeardOf } from '../../../redis/commands/unknown.ts';
-import { splitInline } from '../../../redis/protocol/inline.ts';
+import { splitInline } from '../../../redis/resp/inline.ts';
 import { READ_ONLY, refusalOf, type Rules } from './console-rules.ts';
 import { cutReplies } from './cut-replies.ts';
 import { exchange, REPLY_BYTES_MAX, TOO_LONG } from './exchange.ts';

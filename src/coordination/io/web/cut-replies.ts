@@ -7,7 +7,7 @@
 import { createHash } from 'node:crypto';
 
 import { type Answer, type ConsoleRequest, WHOLE_BYTES_MAX } from '../../../common/message/console.ts';
-import { SIGN } from '../../../redis/protocol/sign.ts';
+import { SIGN } from '../../../redis/resp/sign.ts';
 
 /** Limits for all lists of one request together. */
 const ELEMENTS_MAX = 10_000;

@@ -8,10 +8,10 @@ import type { Address } from '../../../common/address.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { isWord } from '../../../redis/commands/parse/word.ts';
-import { ClientConnection } from '../../../redis/protocol/io/client-connection.ts';
-import { SIGN } from '../../../redis/protocol/sign.ts';
-import { encodeCommand } from '../../../redis/protocol/writer.ts';
+import { isWord } from '../../../redis/resp/parse/word.ts';
+import { ClientConnection } from '../../../redis/resp/io/client-connection.ts';
+import { SIGN } from '../../../redis/resp/sign.ts';
+import { encodeCommand } from '../../../redis/resp/writer.ts';
 import { loginOf } from './visitors.ts';
 
 export const ANSWER_MS_MAX = 10_000;

@@ -5,8 +5,8 @@
  * would delay the leader's handling of heartbeats.
  */
 import { Double, Failure, type Reply, Simple } from '../../../common/reply.ts';
-import { decodeReply } from '../../../redis/protocol/decoder.ts';
-import { SIGN } from '../../../redis/protocol/sign.ts';
+import { decodeReply } from '../../../redis/resp/decoder.ts';
+import { SIGN } from '../../../redis/resp/sign.ts';
 
 /** The length of a chunk of JSON. Producing one chunk takes a few milliseconds. */
 const PART_LENGTH = 16 * 1024;

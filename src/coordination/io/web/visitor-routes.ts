@@ -1,6 +1,6 @@
 /** Routes that tell the dashboard which user is logged in, and let that user log out. */
 import type { Visitor } from '../../../common/message/console.ts';
-import { DEFAULT_USER } from '../../../redis/users/user.ts';
+import { DEFAULT_USER } from '../../../redis/acl/user.ts';
 import { askForLogin, JSON_TYPE, type Route, send, sendText } from './server.ts';
 import { isLoggedOut, loginOf } from './visitors.ts';
 

@@ -8,14 +8,14 @@
  */
 import type { IncomingMessage } from 'node:http';
 
-import { isLimitedToSomeKeys } from '../../../redis/users/permission.ts';
-import type { Refused as LogEntry } from '../../../redis/users/access-log.ts';
-import type { Accounts, AclClient } from '../../../redis/users/accounts.ts';
-import { DEFAULT_USER } from '../../../redis/users/user.ts';
+import { isLimitedToSomeKeys } from '../../../redis/acl/permission.ts';
+import type { Refused as LogEntry } from '../../../redis/acl/access-log.ts';
+import type { Accounts, AclClient } from '../../../redis/acl/accounts.ts';
+import { DEFAULT_USER } from '../../../redis/acl/user.ts';
 import { hostIn, formatAddress } from '../../../common/address.ts';
-import type { Login } from '../../../redis/protocol/io/client-connection.ts';
+import type { Login } from '../../../redis/resp/io/client-connection.ts';
 import { LOGGED_OUT } from '../../../common/message/console.ts';
-import { mayRun } from '../../../redis/users/rights.ts';
+import { mayRun } from '../../../redis/keyspace/rights.ts';
 
 export interface Refused {
   readonly status: 401 | 403 | 429;

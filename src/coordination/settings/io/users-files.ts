@@ -8,14 +8,14 @@
  */
 import { existsSync, readFileSync, watchFile } from 'node:fs';
 
-import { changedUsers, type UsersChange, type UsersRequest } from '../../../redis/users/change.ts';
-import { declaredLinesOf, fullLinesOf } from '../../../redis/users/declared-lines.ts';
-import { Mistake } from '../../../redis/users/rules.ts';
-import { DEFAULT_USER } from '../../../redis/users/user.ts';
-import { fileTextOf, isOpen, linesOf, type Users, usersIn } from '../../../redis/users/users.ts';
+import { changedUsers, type UsersChange, type UsersRequest } from '../../../redis/acl/change.ts';
+import { declaredLinesOf, fullLinesOf } from '../../../redis/acl/declared-lines.ts';
+import { Mistake } from '../../../redis/acl/rules.ts';
+import { DEFAULT_USER } from '../../../redis/acl/user.ts';
+import { fileTextOf, isOpen, linesOf, type Users, usersIn } from '../../../redis/acl/users.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { Log } from '../../../common/io/log.ts';
-import { passwords } from '../../../redis/users/io/passwords.ts';
+import { passwords } from '../../../redis/acl/io/passwords.ts';
 import { isUtf8, linesIn, NOT_UTF8, plainBytes } from '../../../common/io/plain-text.ts';
 import { replaceFile } from '../../../common/io/replacement.ts';
 import { secretLinesOf } from '../../../common/io/secret-lines.ts';

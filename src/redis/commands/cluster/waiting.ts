@@ -3,9 +3,9 @@ import { replicasWith } from '../../../common/replication.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { View } from '../../../common/view.ts';
-import { notAnInteger } from '../errors.ts';
-import { ArgumentParser } from '../parse/argument-parser.ts';
-import { integerOf } from '../parse/integer.ts';
+import { notAnInteger } from '../../resp/errors.ts';
+import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
+import { integerOf } from '../../resp/parse/integer.ts';
 
 const badTimeout = new Failure('ERR timeout is negative');
 const notATimeout = new Failure('ERR timeout is not an integer or out of range');

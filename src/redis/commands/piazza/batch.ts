@@ -5,8 +5,8 @@
  */
 import type { Partition } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
-import { wrongArity } from '../errors.ts';
-import { partitionIn } from '../parse/place-words.ts';
+import { wrongArity } from '../../resp/errors.ts';
+import { partitionIn } from '../../resp/parse/place-words.ts';
 
 export interface Batch {
   /** The id of the move. */

@@ -9,12 +9,12 @@
 import { invariant } from '../../../common/invariant.ts';
 import { type Mark, markIn } from '../../../common/mark.ts';
 import { Failure } from '../../../common/reply.ts';
-import type { Request } from '../../protocol/request.ts';
-import { encodeCommand } from '../../protocol/writer.ts';
-import { databaseFrom } from '../database.ts';
-import { wrongArity } from '../errors.ts';
+import type { Request } from '../../resp/request.ts';
+import { encodeCommand } from '../../resp/writer.ts';
+import { databaseFrom } from '../../keyspace/database.ts';
+import { wrongArity } from '../../resp/errors.ts';
 import { commandOf, type CommandSpec } from '../registry.ts';
-import { isWord } from '../parse/word.ts';
+import { isWord } from '../../resp/parse/word.ts';
 
 /** The options that are sent as suffixes of the database number. */
 export interface Extras {

@@ -10,7 +10,7 @@ import { fault } from '../../../common/fault.ts';
 import { Failure } from '../../../common/reply.ts';
 import { type Stamp, stamp } from '../../../common/time.ts';
 import { checkCommand } from '../check.ts';
-import { textOf, wrongArity } from '../errors.ts';
+import { textOf, wrongArity } from '../../resp/errors.ts';
 import type { CommandSpec } from '../registry.ts';
 
 export interface NumberedWrite {

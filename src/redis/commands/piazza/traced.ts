@@ -1,7 +1,7 @@
 /** Which commands can be traced: those on keys (`common/message/trace.ts`). */
 import { Failure } from '../../../common/reply.ts';
 import { checkCommand } from '../check.ts';
-import { wrongArity } from '../errors.ts';
+import { wrongArity } from '../../resp/errors.ts';
 import type { CommandSpec } from '../registry.ts';
 
 const notTraced = new Failure('ERR only commands on keys can be traced');

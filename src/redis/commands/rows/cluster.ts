@@ -1,5 +1,5 @@
 /** The commands about the cluster, which any server answers from its copy of the topology. */
-import { command, type Row } from '../row.ts';
+import { command, type Row } from '../../datatypes/row.ts';
 
 export const cluster: readonly Row[] = [
   command('cluster', 'cluster', 'Commands about the cluster', {

@@ -1,5 +1,5 @@
 /** The commands about a client's own connection. */
-import { command, type Row } from '../row.ts';
+import { command, type Row } from '../../datatypes/row.ts';
 
 export const connection: readonly Row[] = [
   command('connection', 'ping', 'Answer PONG, or the given text'),

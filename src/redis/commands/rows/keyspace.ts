@@ -1,10 +1,10 @@
 /** The commands that look at all keys. */
-import { swapdb } from '../../types/generic/swap.ts';
-import { dbsize, keys, randomkey, scan } from '../../types/generic/all-keys.ts';
+import { swapdb } from '../generic/swap.ts';
+import { dbsize, keys, randomkey, scan } from '../generic/all-keys.ts';
 import type { Write } from '../../keyspace/write-set.ts';
 import type { Read } from '../../keyspace/data.ts';
-import { flushall, flushdb } from '../../types/generic/flush.ts';
-import { read, type Row, write } from '../row.ts';
+import { flushall, flushdb } from '../generic/flush.ts';
+import { read, type Row, write } from '../../datatypes/row.ts';
 
 /** The command table's entry for a read over all keys. `run` is used in transactions and scripts. */
 const look = (name: string, run: Read, summary: string, remark: string): Row => ({

@@ -1,5 +1,5 @@
 /** Pub/sub and MONITOR: the commands for messages that clients receive without asking. */
-import { command, type Row } from '../row.ts';
+import { command, type Row } from '../../datatypes/row.ts';
 
 export const pubsub: readonly Row[] = [
   command('pubsub', 'subscribe', 'Subscribe to channels'),

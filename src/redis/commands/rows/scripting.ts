@@ -1,7 +1,7 @@
 /** The commands about scripts and functions. Scripts are run by the server that has the data (`scripting/interpreter.ts`). */
 import type { Write } from '../../keyspace/write-set.ts';
 import type { Read } from '../../keyspace/data.ts';
-import { command, read, type Row, write } from '../row.ts';
+import { command, read, type Row, write } from '../../datatypes/row.ts';
 
 const run: Write = (args, writeSet) => writeSet.script(args);
 const look: Read = (args, data) => data.script(args);

@@ -1,5 +1,5 @@
 /** The commands about the server that answers. */
-import { command, type Row } from '../row.ts';
+import { command, type Row } from '../../datatypes/row.ts';
 
 export const server: readonly Row[] = [
   command('server', 'command', 'Details of all commands', {

@@ -1,7 +1,8 @@
 /**
- * MULTI, EXEC, WATCH and their relatives. They are run by `session/transactions/transaction.ts` and by the server that has the data.
+ * MULTI, EXEC, WATCH and their relatives. They are run by `frontend/transactions/transaction.ts` and by the server that
+ * has the data.
  */
-import { command, type Row } from '../row.ts';
+import { command, type Row } from '../../datatypes/row.ts';
 
 export const transactions: readonly Row[] = [
   command('transaction', 'multi', 'Begin a transaction', {

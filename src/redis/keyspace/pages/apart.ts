@@ -4,7 +4,7 @@
  * page either.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
-import { PART_BYTES_MAX } from '../../commands/limits.ts';
+import { PART_BYTES_MAX } from '../../../common/limits.ts';
 import type { Element } from '../packed.ts';
 import type { OpenPages } from './open-pages.ts';
 import { countAt, countIn, insertBranch, type Page, setCount, setId } from './page.ts';

@@ -3,7 +3,7 @@
  * `Items`.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import { answerBytesMax, Gathering, TOO_LONG_AN_ANSWER } from '../../types/gathering.ts';
+import { answerBytesMax, Gathering, TOO_LONG_AN_ANSWER } from '../gathering.ts';
 import type { Packed } from '../packed.ts';
 import { checksumsOf } from './names.ts';
 import type { Span, Tree, Visit } from './tree.ts';

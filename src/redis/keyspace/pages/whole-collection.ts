@@ -12,8 +12,8 @@ import { isHeavier, ItemsOn } from './items.ts';
 import { isLargeEntry, type Large, largeIn, listedOf, recordOf, timesOf, treesOf } from './large.ts';
 import type { Pages } from './open-pages.ts';
 import { encodeContents } from '../record.ts';
-import { PART_BYTES_MAX } from '../../commands/limits.ts';
-import { pagedStringIn } from '../../types/string/paged-string.ts';
+import { PART_BYTES_MAX } from '../../../common/limits.ts';
+import { pagedStringIn } from '../strings/paged-string.ts';
 
 /**
  * Encodes a range of a large collection, by default all of it, in the single-record format of small collections.

@@ -1,6 +1,6 @@
 /** `string.format`, with the conversions of C's `printf`. */
 import { numberAt, textAt, wrong } from './arguments.ts';
-import { exponential, fixed, general, infinite } from '../numbers.ts';
+import { exponential, fixed, general, infinite } from '../../../common/libc/numbers.ts';
 import { replaced } from './replacing.ts';
 import { fail, type Run, type Value } from '../values.ts';
 

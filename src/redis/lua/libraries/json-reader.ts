@@ -2,7 +2,7 @@
  * `cjson.decode`, with cjson's error messages. `\u` escapes are decoded to UTF-8. Unescaped bytes in strings are copied
  * unchanged.
  */
-import { numberIn } from '../numbers.ts';
+import { numberIn } from '../../../common/libc/numbers.ts';
 import { fail, type JsonSettings, newTable, type Null, type Run, type Value } from '../values.ts';
 
 const BLANK = /[ \t\n\r]*/y;

@@ -1,5 +1,5 @@
 /** `cjson.encode`. Fields are written in insertion order, which differs from their order in Redis. */
-import { general } from '../numbers.ts';
+import { general } from '../../../common/libc/numbers.ts';
 import { replaced } from './replacing.ts';
 import { fail, type JsonSettings, Null, type Run, Table, typeOf, type Value } from '../values.ts';
 

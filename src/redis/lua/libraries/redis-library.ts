@@ -4,10 +4,10 @@
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { wholeAt } from './arguments.ts';
 import { REDIS_VERSION, REDIS_VERSION_NUMBER } from '../../../common/redis-version.ts';
-import { doubleText } from '../numbers.ts';
+import { doubleText } from '../../../common/libc/numbers.ts';
 import { numberOf, textOf } from '../operators.ts';
 import { errorTable, statusTable, valueOf } from '../replies.ts';
-import { sha1 } from '../sha1.ts';
+import { sha1 } from '../../../common/util/sha1.ts';
 import { LuaError, type LuaFunction, NONE, type Run, tableOf, type Value } from '../values.ts';
 
 /** Raises an error of the `redis` library, which is a table and has no source position. */

@@ -4,7 +4,7 @@
  * Errors have the same messages and line numbers as in Lua, because clients see them.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import { numberIn } from '../numbers.ts';
+import { numberIn } from '../../../common/libc/numbers.ts';
 
 /** Thrown if a text is not valid Lua. */
 export class SyntaxFaultError extends Error {}

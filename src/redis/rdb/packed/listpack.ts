@@ -9,7 +9,7 @@
  *     110nnnnn nnnnnnnn    the integer n         11110001 and up    an integer of 2, 3, 4 or 8 bytes follows
  */
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
-import { integerIn } from '../../commands/parse/integer.ts';
+import { integerIn } from '../../resp/parse/integer.ts';
 import { COUNT_UNKNOWN, digitsOf, END, packed, type ReadPosition, takeInteger, takeText } from './unpack.ts';
 
 const HEAD_BYTES = 6;

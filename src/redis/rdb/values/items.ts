@@ -17,7 +17,7 @@ import {
   textBytes,
 } from '../../keyspace/record.ts';
 import { ENCODING_LIMITS_PRESET, type EncodingLimits } from '../../keyspace/encoding-limits.ts';
-import { withSpare } from '../../commands/limits.ts';
+import { withSpare } from '../../../common/limits.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
 import { Templates } from '../templates.ts';

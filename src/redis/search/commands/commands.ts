@@ -13,7 +13,7 @@ import * as definitions from './definitions.ts';
 import { ftDrop } from './dropping.ts';
 import { ftAggregate, ftCursor, ftSearch, ftTagvals } from './queries.ts';
 import { runJob } from './running.ts';
-import { keptWords } from '../../protocol/kept-words.ts';
+import { keptWords } from '../../resp/kept-words.ts';
 import { ftDel, ftGet } from './legacy.ts';
 import { isBuilding, awaitsScan } from './querying.ts';
 import { ftInfo } from './info.ts';

@@ -3,7 +3,7 @@
  * failover. The record has only the options that differ from the server's `search-…` settings when they are set.
  */
 import { OK, Pairs, type Reply, Simple } from '../../../common/reply.ts';
-import { integerOf } from '../../commands/parse/integer.ts';
+import { integerOf } from '../../resp/parse/integer.ts';
 import type { SearchSettings } from '../../keyspace/configured.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';

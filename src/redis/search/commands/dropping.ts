@@ -7,7 +7,7 @@ import { definiteError } from '../../../common/fault.ts';
 import { key } from '../../../common/ids.ts';
 import { OK, type Reply } from '../../../common/reply.ts';
 import { checksum } from '../../../common/util/checksum.ts';
-import { wrongArity } from '../../commands/errors.ts';
+import { wrongArity } from '../../resp/errors.ts';
 import { catalogOf, definitionKeyOf, isAliasKey, store } from '../catalog.ts';
 import { searchError } from '../errors.ts';
 import { Moment } from '../index/moment.ts';

@@ -14,7 +14,7 @@ import type { Call } from './call.ts';
 import { settingsOf } from './config.ts';
 import { type Target, mayAccess } from './target.ts';
 import { checksum } from '../../../common/util/checksum.ts';
-import { encodeCommand } from '../../protocol/writer.ts';
+import { encodeCommand } from '../../resp/writer.ts';
 
 const VERDICTS_MAX = 65_536;
 

@@ -1,9 +1,9 @@
 /** FT.DEL, FT.GET and FT.MGET, which RediSearch keeps from its version 1. redis-py still sends them. */
 import { key } from '../../../common/ids.ts';
 import type { Reply } from '../../../common/reply.ts';
-import { wrongArity } from '../../commands/errors.ts';
+import { wrongArity } from '../../resp/errors.ts';
 import { argument } from '../../keyspace/data.ts';
-import { weightOf } from '../../protocol/writer.ts';
+import { weightOf } from '../../resp/writer.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Work } from '../work.ts';
 import type { SearchCommand } from './call.ts';

@@ -1,7 +1,7 @@
 /** The commands that read an index: FT.SEARCH, FT.AGGREGATE, FT.CURSOR and FT.TAGVALS. */
 import { Members, OK, type Reply } from '../../../common/reply.ts';
-import { wrongArity } from '../../commands/errors.ts';
-import { integerOf } from '../../commands/parse/integer.ts';
+import { wrongArity } from '../../resp/errors.ts';
+import { integerOf } from '../../resp/parse/integer.ts';
 import { argument } from '../../keyspace/data.ts';
 import { aggregate, parseAggregate } from '../aggregation/aggregate.ts';
 import { fieldNamed } from '../definition/definition.ts';

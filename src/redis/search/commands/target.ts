@@ -1,14 +1,14 @@
 /** Finds the index that a command names, and checks the user's ACL permissions for it. */
 import { Failure } from '../../../common/reply.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
-import { hasDatabase, type KeyPattern } from '../../users/rights.ts';
-import { matchesExactly } from '../../commands/glob.ts';
+import { hasDatabase, type KeyPattern } from '../../keyspace/rights.ts';
+import { matchesExactly } from '../../../common/glob/glob.ts';
 import { aliasKeyOf, commandIn, definitionKeyOf } from '../catalog.ts';
 import type { Definition } from '../definition/definition.ts';
 import { parseDefinition } from '../definition/parser.ts';
 import type { SearchIndex } from '../index/search-index.ts';
 import { type Call, wordAt } from './call.ts';
-import { endOfClass } from '../../commands/glob-places.ts';
+import { endOfClass } from '../../../common/glob/glob-places.ts';
 import { noSuchIndex, searchError } from '../errors.ts';
 
 export interface Target {

@@ -1,5 +1,5 @@
 /** Recognizes a definition that is another one with more fields, as after FT.ALTER. */
-import { encodeCommand } from '../../protocol/writer.ts';
+import { encodeCommand } from '../../resp/writer.ts';
 import { propertiesIn } from '../expressions/lexer.ts';
 import type { Definition } from './definition.ts';
 import { wordsOf } from './words.ts';

@@ -1,5 +1,5 @@
 /** The binary operators of expressions. True is 1, and false is 0. */
-import { power } from '../../lua/power.ts';
+import { power } from '../../../common/libc/power.ts';
 import { EvaluationError } from './evaluation-error.ts';
 import type { Operator } from './parser.ts';
 import { compareValues, isTrue, NULL, numberOf, type Value } from './value.ts';

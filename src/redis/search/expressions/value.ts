@@ -4,7 +4,7 @@
  */
 import type { Reply } from '../../../common/reply.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
-import { fixed, general, infinite, numberIn } from '../../lua/numbers.ts';
+import { fixed, general, infinite, numberIn } from '../../../common/libc/numbers.ts';
 
 /** JSON's null, the key of a group whose documents lack the property, or what a function gives for a wrong type. */
 export const NULL = Symbol('NULL');

@@ -3,9 +3,9 @@
  * checks each point's distance.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import { endOf } from '../../commands/parse/double.ts';
-import { cellOf, DEPTH_MAX, isOnMap, type Point, pointOf, scoresIn } from '../../types/geo/geohash.ts';
-import { circle, type Shape } from '../../types/geo/shapes.ts';
+import { endOf } from '../../resp/parse/double.ts';
+import { cellOf, DEPTH_MAX, isOnMap, type Point, pointOf, scoresIn } from '../../datatypes/geo/geohash.ts';
+import { circle, type Shape } from '../../datatypes/geo/shapes.ts';
 import type { RowList } from '../index/visible-rows.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { GeoRadius } from '../query/query.ts';

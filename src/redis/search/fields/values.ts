@@ -4,10 +4,10 @@
  */
 import { BUFFER_BYTES } from '../../../common/memory/drawing.ts';
 import type { Meter } from '../../../common/memory/meter.ts';
-import { doubleOf } from '../../commands/parse/double.ts';
-import { checkMatches } from '../../types/json/costs.ts';
-import * as json from '../../types/json/document/node.ts';
-import { unquoted } from '../../types/json/text/strings.ts';
+import { doubleOf } from '../../resp/parse/double.ts';
+import { checkMatches } from '../../datatypes/json/costs.ts';
+import * as json from '../../datatypes/json/document/node.ts';
+import { unquoted } from '../../datatypes/json/text/strings.ts';
 import type { SearchDocument } from '../document.ts';
 
 export interface Values<Value> {

@@ -32,7 +32,7 @@ import { Expiries } from './expiries.ts';
 import type { GuardedView } from './guarded-view.ts';
 import { LiveRows } from './live-rows.ts';
 import type { Work } from '../work.ts';
-import { RECORD_BYTES_MAX } from '../../commands/limits.ts';
+import { RECORD_BYTES_MAX } from '../../../common/limits.ts';
 
 /** A row for a version that is not committed yet. Only the queries that see this version see the row. */
 interface Provisional {

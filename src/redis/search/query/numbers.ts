@@ -1,5 +1,5 @@
 /** Parses the numbers in a query, whether they are literals or parameters. */
-import { doubleOf } from '../../commands/parse/double.ts';
+import { doubleOf } from '../../resp/parse/double.ts';
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { searchError } from '../errors.ts';
 import type { Token } from './lexer.ts';

@@ -1,6 +1,6 @@
 /** An `ArgumentParser` with RediSearch's number syntax and error messages. Errors are thrown instead of recorded. */
-import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
-import { endOf } from '../../commands/parse/double.ts';
+import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
+import { endOf } from '../../resp/parse/double.ts';
 import type { Refusal } from '../../keyspace/refusal.ts';
 import { searchError } from '../errors.ts';
 

@@ -4,7 +4,7 @@ import type { Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
-import { listed } from '../../types/json/text/joining.ts';
+import { listed } from '../../datatypes/json/text/joining.ts';
 import type { HashDocument, SearchDocument } from '../document.ts';
 import { replyOf, type Value, weightOf } from '../expressions/value.ts';
 import type { Snapshot } from '../index/snapshot.ts';

@@ -6,8 +6,8 @@ import { noteWork } from '../../../common/memory/drawing.ts';
 import { Encoded, type ListingWriter, type Reply } from '../../../common/reply.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
 import type { Packed } from '../../keyspace/packed.ts';
-import { decodeReply } from '../../protocol/scanner.ts';
-import { bulkBytes, headerBytes, putCount, putWord, putWordPart } from '../../protocol/writer.ts';
+import { decodeReply } from '../../resp/scanner.ts';
+import { bulkBytes, headerBytes, putCount, putWord, putWordPart } from '../../resp/writer.ts';
 
 export class EncodedPairs {
   /** A RESP array of names and values, alternating. */

@@ -13,7 +13,7 @@ import type { Work } from '../work.ts';
 import { type Hit, styledText } from './fragments.ts';
 import type { FieldStyle } from './highlight-options.ts';
 import { loaderOf } from './loading.ts';
-import { weightOf } from '../../protocol/writer.ts';
+import { weightOf } from '../../resp/writer.ts';
 
 const WORDS_PER_STEP = 128;
 

@@ -1,11 +1,11 @@
 /** Reads the values of properties from documents, for RETURN, LOAD and SORTBY. */
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { doubleOf } from '../../commands/parse/double.ts';
-import * as nodes from '../../types/json/document/node.ts';
-import type { Node } from '../../types/json/document/node.ts';
-import { listed } from '../../types/json/text/joining.ts';
-import { unquoted } from '../../types/json/text/strings.ts';
+import { doubleOf } from '../../resp/parse/double.ts';
+import * as nodes from '../../datatypes/json/document/node.ts';
+import type { Node } from '../../datatypes/json/document/node.ts';
+import { listed } from '../../datatypes/json/text/joining.ts';
+import { unquoted } from '../../datatypes/json/text/strings.ts';
 import { type Definition, type Field, fieldNamed } from '../definition/definition.ts';
 import type { SearchDocument } from '../document.ts';
 import { searchError, searchLimit } from '../errors.ts';

@@ -1,7 +1,7 @@
 /**
  * Expands a pattern into the words or tags that match it, subject to the MINPREFIX and MAXPREFIXEXPANSIONS settings.
  */
-import { matcherOf } from '../../commands/glob.ts';
+import { matcherOf } from '../../../common/glob/glob.ts';
 import type { SearchSettings } from '../../keyspace/configured.ts';
 import type { Pattern } from '../query/query.ts';
 import type { Work } from '../work.ts';

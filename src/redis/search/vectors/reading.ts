@@ -11,8 +11,8 @@ import {
   isNumber,
   isString,
   type Node,
-} from '../../types/json/document/node.ts';
-import { isStatic } from '../../types/json/path/path.ts';
+} from '../../datatypes/json/document/node.ts';
+import { isStatic } from '../../datatypes/json/path/path.ts';
 import type { VectorField } from '../definition/definition.ts';
 import type { JsonDocument, SearchDocument } from '../document.ts';
 import { decodeVector, ELEMENT_TYPES, vectorBytesOf } from './elements.ts';

@@ -9,7 +9,7 @@ import { packageVersion } from '../../../common/io/version.ts';
 import { wrongWords } from '../../../common/io/wrong-words.ts';
 import { REDIS_VERSION } from '../../../common/redis-version.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
-import { passwords } from '../../../redis/users/io/passwords.ts';
+import { passwords } from '../../../redis/acl/io/passwords.ts';
 import { commandWordsOf, type Complaint, type Directive } from '../directives.ts';
 import { redisNames } from '../redis-settings.ts';
 import { type Setup, setupOf } from '../setup.ts';

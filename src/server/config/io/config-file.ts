@@ -1,5 +1,5 @@
 /**
- * Rewrites this server's `redis.conf` for CONFIG REWRITE (`redis/session/config/rewrites.ts`).
+ * Rewrites this server's `redis.conf` for CONFIG REWRITE (`redis/settings/rewrites.ts`).
  *
  * The file `rewritten` in the server's data folder holds the version of the last rewrite, and the names of the settings
  * that it wrote. That file is written after `redis.conf`, so a newer `redis.conf` means that somebody else has edited
@@ -21,9 +21,9 @@ import {
   type Named,
   NO_REWRITE,
   type Rewrite,
-} from '../../../redis/session/config/rewrites.ts';
-import { normalFormsOf, OF_CLUSTER, type Settings } from '../../../redis/session/config/settings.ts';
-import type { Accounts } from '../../../redis/users/accounts.ts';
+} from '../../../redis/settings/rewrites.ts';
+import { normalFormsOf, OF_CLUSTER, type Settings } from '../../../redis/settings/settings.ts';
+import type { Accounts } from '../../../redis/acl/accounts.ts';
 import { followersOf } from '../../parts.ts';
 import { rewritten, userValuesOf, valuesIn, writtenUsersOf } from '../rewriting.ts';
 import type { Setup } from '../setup.ts';

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { addAll } from '../../../common/util/add-to.ts';
 import { linesIn } from '../../../common/io/plain-text.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
-import { matchesExactly } from '../../../redis/commands/glob.ts';
+import { matchesExactly } from '../../../common/glob/glob.ts';
 import { type Complaint, complaintAbout, type Directive, directivesIn } from '../directives.ts';
 
 /** Redis' sample file has 120 KB with all its comments. A file above this limit is something else, such as a dump. */

@@ -6,7 +6,7 @@
  *
  * Invariant: a partition gets its commands in the order of the files.
  */
-import { isLibraryNotFound } from '../../../redis/scripting/libraries.ts';
+import { isLibraryNotFound } from '../../../redis/frontend/scripting/libraries.ts';
 import { LIMITS } from '../../../transfer/files/dump-file.ts';
 import type { Context } from '../../../transfer/context.ts';
 import { RefusedError } from '../../../client/errors.ts';
@@ -23,10 +23,10 @@ import { SeldomLine } from '../../../common/io/seldom-line.ts';
 import { isUnderWay } from '../../../common/move.ts';
 import { partitionOfKey } from '../../../common/slot.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { type AofItem, AofReader } from '../../../redis/aof/reader.ts';
+import { type AofItem, AofReader } from '../../../redis/dumps/aof/reader.ts';
 import type { Part } from '../../../redis/commands/part.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
-import type { DumpRecord } from '../../../redis/rdb/reader.ts';
+import type { DumpRecord } from '../../../redis/dumps/reader.ts';
 import { failsInRedis, Replay, type Step } from '../replay.ts';
 import { type AofPart, type CheckedAof, chunksOf, refusal, refusalAt, sha1, stepsAt } from './append-only.ts';
 

@@ -12,7 +12,7 @@ import { keepsExpired } from '../../../common/move.ts';
 import { spaceOf } from '../../../common/disk-space.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { type BackupOrder, type DumpFile, writeDumpFile } from '../../../gateway/io/backup-child.ts';
-import type { Live } from '../../../redis/session/config/settings.ts';
+import type { Live } from '../../../redis/settings/settings.ts';
 import { reserveOf } from '../../../slave/io/disk-space.ts';
 import type { RunningSlave } from '../../../slave/io/running-slave.ts';
 import type { RedisSettings } from '../../config/redis-settings.ts';

@@ -2,7 +2,7 @@
 import { FEATURE_VERSION } from '../../../common/feature-version.ts';
 import { now, wallNow } from '../../../common/io/clock.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
-import { Interpreter } from '../../../redis/scripting/interpreter.ts';
+import { Interpreter } from '../../../redis/frontend/scripting/interpreter.ts';
 import { openDiskStore } from '../../../storage/io/disk-store.ts';
 import type { TableStore } from '../../../storage/table-store.ts';
 import { LOG_LETTER } from '../../log/store-layout.ts';

@@ -11,7 +11,7 @@ import { BrokenStore } from '../../../common/store/sealed.ts';
 import { logSpan } from '../../log/store-layout.ts';
 import { noteSalvaged } from '../../replication/table-damage.ts';
 import { recover } from '../../replication/recovery.ts';
-import { beginGuarded } from '../../serving/evaluation.ts';
+import { beginGuarded } from '../../serving/requests/evaluation.ts';
 import { type Config, init, replicasOf, type State } from '../../state.ts';
 import { interpreterFor } from '../interpreter.ts';
 import { type Taken, takeIdentity } from '../store-identity.ts';

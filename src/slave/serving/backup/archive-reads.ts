@@ -17,8 +17,8 @@ import {
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { noView, syntaxError, textOf } from '../../../redis/commands/errors.ts';
-import { isWord } from '../../../redis/commands/parse/word.ts';
+import { noView, syntaxError, textOf } from '../../../redis/resp/errors.ts';
+import { isWord } from '../../../redis/resp/parse/word.ts';
 import { timeOf } from '../../../redis/keyspace/time.ts';
 import { digestsOf } from '../../digests.ts';
 import { encodeProposals, type Entry, entryBytes } from '../../log/entry.ts';
@@ -29,7 +29,7 @@ import { type Host, isAuthority, isOpen, type Replica } from '../../replication/
 import { noteArchived } from '../../retention.ts';
 import type { Timed } from '../../state.ts';
 import { snapshotPart } from '../../tables/snapshot-part.ts';
-import { ownersTime } from '../committed-reads.ts';
+import { ownersTime } from '../reads/committed-reads.ts';
 import { Pieces } from './pieces.ts';
 import { Rests } from './rests.ts';
 import type { SnapshotHost } from './snapshots.ts';

@@ -4,7 +4,7 @@
  * of making a backup that lacks the indexes.
  */
 import { isList, type Reply } from '../../../common/reply.ts';
-import { storedPageOf, type StoredPart, type StoredPlace } from '../scan.ts';
+import { storedPageOf, type StoredPart, type StoredPlace } from '../reads/scan.ts';
 
 export function backupPageOf(part: StoredPart, place: StoredPlace): Reply {
   const isFirst = part.database === 0 && place.slot === 0 && place.after === undefined;

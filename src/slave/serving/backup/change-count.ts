@@ -7,8 +7,8 @@
  * Invariant: the count grows after every change, and never falls. It may also grow when nothing has changed.
  */
 import { hasMember } from '../../../common/view.ts';
-import { noLibraries } from '../../../redis/scripting/libraries.ts';
-import type { InfoSection } from '../../../redis/session/info/info.ts';
+import { noLibraries } from '../../../redis/frontend/scripting/libraries.ts';
+import type { InfoSection } from '../../../redis/frontend/info/info.ts';
 import type { State } from '../../state.ts';
 
 export class ChangeCount {

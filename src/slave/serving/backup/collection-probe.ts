@@ -17,7 +17,7 @@ import {
   pageIn,
 } from '../../../redis/keyspace/pages/page.ts';
 import { pageKey } from '../../../redis/keyspace/pages/write-set-pages.ts';
-import { typeOfRecord } from '../../../redis/types/table.ts';
+import { typeOfRecord } from '../../../redis/datatypes/table.ts';
 import type { StoreSnapshot, TableStore } from '../../../storage/table-store.ts';
 import { dataKey, type TableId } from '../../log/store-layout.ts';
 import { decodeRecord } from '../../tables/record.ts';

@@ -9,7 +9,7 @@
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
-import { typeOfRecord } from '../../../redis/types/table.ts';
+import { typeOfRecord } from '../../../redis/datatypes/table.ts';
 import { takeStored } from '../../../storage/checks.ts';
 import { keyAbove, type RangeLimit, type StoredRecord } from '../../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
@@ -19,7 +19,7 @@ import { partOfEntry } from '../../../redis/keyspace/pages/whole-collection.ts';
 import { restOfName, type Span } from '../../log/store-layout.ts';
 import { decodeRecord, encodeRecord, isIntact, keyOfRecord } from '../../tables/record.ts';
 import type { Table } from '../../tables/tables.ts';
-import { storedPageAt } from '../scan.ts';
+import { storedPageAt } from '../reads/scan.ts';
 import type { TableStore } from '../../../storage/table-store.ts';
 
 const ONE = { records: 1, bytes: 0 };

@@ -34,12 +34,12 @@
  * A snapshot uses disk space for records that change before they are read. So only a few may be open, and each ends
  * when its reader goes silent or the disk is nearly full.
  */
-import { countOf } from '../../../redis/commands/parse/count.ts';
-import { textOf, wrongArity } from '../../../redis/commands/errors.ts';
+import { countOf } from '../../../redis/resp/parse/count.ts';
+import { textOf, wrongArity } from '../../../redis/resp/errors.ts';
 import { type Time, timeOf } from '../../../redis/keyspace/time.ts';
-import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
-import { partitionIn, slotIn } from '../../../redis/commands/parse/place-words.ts';
-import { isWord } from '../../../redis/commands/parse/word.ts';
+import { KEY_BYTES_MAX } from '../../../common/limits.ts';
+import { partitionIn, slotIn } from '../../../redis/resp/parse/place-words.ts';
+import { isWord } from '../../../redis/resp/parse/word.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type Partition } from '../../../common/ids.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
@@ -47,14 +47,14 @@ import { after, type Instant, type Stamp } from '../../../common/time.ts';
 import { isAuthority, isOpen, type Replica } from '../../replication/replica.ts';
 import type { SnapshotRequest, State } from '../../state.ts';
 import type { Table } from '../../tables/tables.ts';
-import { isOwnerNow } from '../authority.ts';
-import { ownersTime } from '../committed-reads.ts';
-import { isReplaceable, refusalForDamage } from '../damage-replies.ts';
+import { isOwnerNow } from '../requests/authority.ts';
+import { ownersTime } from '../reads/committed-reads.ts';
+import { isReplaceable, refusalForDamage } from '../requests/damage-replies.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
-import type { Answering } from '../../../redis/session/local-slave.ts';
+import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
 import { isHeldNow, TOO_SHORT } from './pause.ts';
 import { Rests } from './rests.ts';
-import { badPlace, GONE, type StoredPlace, WAIT } from '../scan.ts';
+import { badPlace, GONE, type StoredPlace, WAIT } from '../reads/scan.ts';
 import { type Asked, StoredSnapshot } from './stored-snapshot.ts';
 import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';

@@ -2,12 +2,12 @@
 import type { Partition } from '../../../common/ids.ts';
 import { type Reply, Simple } from '../../../common/reply.ts';
 import type { Instant } from '../../../common/time.ts';
-import { echoing } from '../../../redis/commands/errors.ts';
+import { echoing } from '../../../redis/resp/errors.ts';
 import { isDataKey, sumKey, type TableId, tableOfKey } from '../../log/store-layout.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { ColdRanges, Misses } from '../../tables/cold-ranges.ts';
 import { SnapshotCheck } from '../../tables/snapshot-check.ts';
-import { GONE, type StoredPart, type StoredPlace } from '../scan.ts';
+import { GONE, type StoredPart, type StoredPlace } from '../reads/scan.ts';
 import { lacksPages } from './collection-probe.ts';
 import { StoredDatabases } from './stored-databases.ts';
 import type { LongSnapshot, TableStore } from '../../../storage/table-store.ts';

@@ -13,11 +13,11 @@ import { type Key, keysIn } from '../../../common/ids.ts';
 import { Failure, NO_LIST, type Reply } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
-import type { Command, Wait } from '../../../redis/blocking/wait.ts';
+import type { Command, Wait } from '../../../redis/frontend/blocking/wait.ts';
 import { keysOf } from '../../../redis/commands/check.ts';
-import type { Client } from '../client.ts';
-import type { DataCommands, DataHost } from '../data-commands.ts';
-import { noteReady } from '../write-batch.ts';
+import type { Client } from '../links/client.ts';
+import type { DataCommands, DataHost } from '../commands/data-commands.ts';
+import { noteReady } from '../writes/write-batch.ts';
 import type { GatewayLink, Waiter } from './waiters.ts';
 
 /** The source of a blocking command, with callbacks for the outcome. */

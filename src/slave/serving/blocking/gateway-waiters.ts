@@ -1,24 +1,24 @@
 /**
  * Handles clients that block at this slave through a gateway ("waiters"), using the protocol of
- * `redis/blocking/link-words.ts`. A *delivery* is the numbered reply that serves a waiter. It is cached until the
- * gateway confirms it.
+ * `redis/frontend/blocking/link-words.ts`. A *delivery* is the numbered reply that serves a waiter. It is cached until
+ * the gateway confirms it.
  */
 import { type Partition, partition as partitionAt } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { partitionOfKey } from '../../../common/slot.ts';
-import { encodeNotice, type Notice } from '../../../redis/blocking/link-words.ts';
+import { encodeNotice, type Notice } from '../../../redis/frontend/blocking/link-words.ts';
 import { checkCommand } from '../../../redis/commands/check.ts';
-import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
-import type { Answering } from '../../../redis/session/local-slave.ts';
+import { partitionIn } from '../../../redis/resp/parse/place-words.ts';
+import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
 import { type DedupTable, deliveriesOf } from '../../log/dedup-table.ts';
 import { waitersOf } from '../../replication/role.ts';
 import { badNumber, numberIn } from '../commands/greeting.ts';
-import type { Client } from '../client.ts';
-import type { DataCommands, DataHost } from '../data-commands.ts';
-import type { Sender } from '../link-order.ts';
-import { partitionWrite } from '../request.ts';
-import { dedupTableOf } from '../write-batch.ts';
+import type { Client } from '../links/client.ts';
+import type { DataCommands, DataHost } from '../commands/data-commands.ts';
+import type { Sender } from '../links/link-order.ts';
+import { partitionWrite } from '../requests/request.ts';
+import { dedupTableOf } from '../writes/write-batch.ts';
 import type { BlockingCommands, Caller } from './blocking-commands.ts';
 import type { Delivery, GatewayLink, Waiter } from './waiters.ts';
 

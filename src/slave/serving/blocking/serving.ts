@@ -16,8 +16,8 @@ import type { Key } from '../../../common/ids.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
 import { after, type Instant } from '../../../common/time.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
-import { encodeReply, weightOf } from '../../../redis/protocol/writer.ts';
-import { typeOf } from '../../../redis/types/collection.ts';
+import { encodeReply, weightOf } from '../../../redis/resp/writer.ts';
+import { typeOf } from '../../../redis/datatypes/collection.ts';
 import { countLookups, lookupsFor } from '../../eviction/owners-uses.ts';
 import { deliveriesOf } from '../../log/dedup-table.ts';
 import { TRYAGAIN } from '../../replication/history.ts';
@@ -25,9 +25,9 @@ import type { Replica, Waiting } from '../../replication/replica.ts';
 import { waitersOf } from '../../replication/role.ts';
 import { noteBroken } from '../../replication/table-damage.ts';
 import type { State } from '../../state.ts';
-import { answerWhenCommitted } from '../answering.ts';
-import { duringMove, evaluate } from '../evaluation.ts';
-import { dedupTableOf, type PendingEntry, type WriteBatch } from '../write-batch.ts';
+import { answerWhenCommitted } from '../requests/answering.ts';
+import { duringMove, evaluate } from '../requests/evaluation.ts';
+import { dedupTableOf, type PendingEntry, type WriteBatch } from '../writes/write-batch.ts';
 import { type BlockedCommand, type GatewayLink, type Queue, type Waiter, Waiters } from './waiters.ts';
 
 /** A gateway that sent a command within this time before a write counts as alive, so busy gateways delay no writes. */

@@ -11,12 +11,12 @@ import type { KeyChange } from '../../../common/key-change.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Instant } from '../../../common/time.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
-import type { BlockingRule } from '../../../redis/blocking/rule.ts';
-import type { Run } from '../../../redis/commands/row.ts';
+import type { BlockingRule } from '../../../redis/datatypes/blocking-rule.ts';
+import type { Run } from '../../../redis/datatypes/row.ts';
 import { type DatabaseMap, isSwap } from '../../../redis/keyspace/database-map.ts';
 import type { Effect } from '../../../redis/keyspace/entry.ts';
-import type { Protocol } from '../../../redis/protocol/writer.ts';
-import type { User } from '../../../redis/users/rights.ts';
+import type { Protocol } from '../../../redis/resp/writer.ts';
+import type { User } from '../../../redis/keyspace/rights.ts';
 import type { Once } from '../../log/dedup-table.ts';
 
 /** The link of a gateway that has blocked clients. */

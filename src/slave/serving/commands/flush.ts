@@ -9,7 +9,7 @@ import { databaseOf, DATABASES_MAX, isHidden, type Partition } from '../../../co
 import { supports } from '../../../common/feature-version.ts';
 import { Failure } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
-import { databaseFrom } from '../../../redis/commands/database.ts';
+import { databaseFrom } from '../../../redis/keyspace/database.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import {
   type FlushQuestion,
@@ -17,15 +17,15 @@ import {
   PAGE_KEYS,
   WAS_SWAPPED,
 } from '../../../redis/commands/scatter-gather.ts';
-import { deleteIfFew, emptyBesideOthers } from '../../../redis/types/generic/flush.ts';
-import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
+import { deleteIfFew, emptyBesideOthers } from '../../../redis/commands/generic/flush.ts';
+import { partitionIn } from '../../../redis/resp/parse/place-words.ts';
 import { DATABASE_MAP_KEY } from '../../../redis/keyspace/database-map.ts';
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import type { Changed } from '../../../redis/keyspace/entry.ts';
 import type { State } from '../../state.ts';
-import { latestOf } from '../read-view.ts';
-import type { ClientCommand } from '../request.ts';
+import { latestOf } from '../requests/read-view.ts';
+import type { ClientCommand } from '../requests/request.ts';
 import { catalogOf, flushCatalog, outlastsFlush } from '../../../redis/search/catalog.ts';
 
 /** `words`: what follows FLUSH. */

@@ -3,11 +3,11 @@
  */
 import { MEANT_FOR } from '../../../common/address.ts';
 import { Failure } from '../../../common/reply.ts';
-import { textOf } from '../../../redis/commands/errors.ts';
-import { isWord } from '../../../redis/commands/parse/word.ts';
-import { piazzaSubcommandOf } from '../../../redis/commands/piazza/subcommands.ts';
+import { textOf } from '../../../redis/resp/errors.ts';
+import { isWord } from '../../../redis/resp/parse/word.ts';
+import { piazzaSubcommandOf } from '../../../redis/resp/piazza/subcommands.ts';
 import type { WriterId } from '../../log/dedup-lines.ts';
-import type { Sender } from '../link-order.ts';
+import type { Sender } from '../links/link-order.ts';
 
 /** Whether these are the words of a greeting. */
 export const isGreeting = ([name, word]: readonly Buffer[] = []): boolean =>

@@ -1,7 +1,7 @@
 /** Wakes the commands that wait for a search index, at this slave and at all gateways (protocol, Q10). */
 import { partition } from '../../../common/ids.ts';
-import { encodeNotice } from '../../../redis/blocking/link-words.ts';
-import type { Dispatcher } from '../../../redis/session/dispatcher.ts';
+import { encodeNotice } from '../../../redis/frontend/blocking/link-words.ts';
+import type { Dispatcher } from '../../../redis/frontend/session/dispatcher.ts';
 import type { SlaveClient } from './piazza-commands.ts';
 
 /** Only a cluster with one partition has indexes. */

@@ -1,11 +1,11 @@
 /** Forwards FUNCTION LOAD, DELETE, FLUSH and RESTORE from a slave to the coordination server (L9). */
 import { Failure } from '../../../common/reply.ts';
 import { orderErrorOf } from '../../../common/message/order-errors.ts';
-import type { LibrariesChange } from '../../../redis/scripting/libraries.ts';
-import { clientNameOf } from '../../../redis/session/client/client-line.ts';
-import type { DispatcherConnection } from '../../../redis/session/dispatcher.ts';
-import { librariesOrderIn } from '../../../redis/session/functions.ts';
-import { suspendUntilReply } from '../../../redis/protocol/suspension/suspended-command.ts';
+import type { LibrariesChange } from '../../../redis/frontend/scripting/libraries.ts';
+import { clientNameOf } from '../../../redis/frontend/client/client-line.ts';
+import type { DispatcherConnection } from '../../../redis/frontend/session/dispatcher.ts';
+import { librariesOrderIn } from '../../../redis/frontend/session/functions.ts';
+import { suspendUntilReply } from '../../../redis/resp/suspension/suspended-command.ts';
 
 /** Requests a change of the function libraries. Calls `then` afterwards, with the reason if the change was refused. */
 export type ChangeLibraries = (

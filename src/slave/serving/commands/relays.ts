@@ -4,11 +4,11 @@
  */
 import type { Message } from '../../../common/pubsub.ts';
 import type { Reply } from '../../../common/reply.ts';
-import { wrongArity } from '../../../redis/commands/errors.ts';
-import { encodeReply } from '../../../redis/protocol/writer.ts';
-import type { PubSub } from '../../../redis/pubsub/pubsub.ts';
-import type { Listener } from '../../../redis/pubsub/channels.ts';
-import { messageOf, weightOf, wordsOf } from '../../../redis/pubsub/relayed.ts';
+import { wrongArity } from '../../../redis/resp/errors.ts';
+import { encodeReply } from '../../../redis/resp/writer.ts';
+import type { PubSub } from '../../../redis/frontend/pubsub/pubsub.ts';
+import type { Listener } from '../../../redis/frontend/pubsub/channels.ts';
+import { messageOf, weightOf, wordsOf } from '../../../redis/frontend/pubsub/relayed.ts';
 
 export class Relays {
   /** The relay links, each with whether its gateway is of the previous release. */

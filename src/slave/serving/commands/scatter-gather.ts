@@ -3,7 +3,7 @@
  * (`Question`) itself, for the partitions that it owns. Reads are answered at once, unless they must wait for the disk.
  * Deletions take the normal write path.
  */
-import { flush } from '../../../redis/types/generic/flush-command.ts';
+import { flush } from '../../../redis/commands/generic/flush-command.ts';
 import type { ScatterGather, Question } from '../../../redis/commands/scatter-gather.ts';
 import { commandOf, runOf } from '../../../redis/commands/registry.ts';
 import { beginsWith, fault } from '../../../common/fault.ts';
@@ -12,22 +12,22 @@ import { invariant } from '../../../common/invariant.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { slotOf } from '../../../common/slot.ts';
 import type { Instant } from '../../../common/time.ts';
-import { isOwnerNow } from '../authority.ts';
-import { Client, nobody } from '../client.ts';
-import { unlessDamaged } from '../damage-replies.ts';
-import type { DataCommands } from '../data-commands.ts';
+import { isOwnerNow } from '../requests/authority.ts';
+import { Client, nobody } from '../links/client.ts';
+import { unlessDamaged } from '../requests/damage-replies.ts';
+import type { DataCommands } from './data-commands.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import { clockOf } from '../../replication/replica.ts';
 import type { ColdCommands } from '../prefetch/cold-commands.ts';
 import { prefetchPage } from '../prefetch/cold-scans.ts';
-import type { ClientCommand } from '../request.ts';
+import type { ClientCommand } from '../requests/request.ts';
 import { emptyingWrite } from './flush.ts';
 import type { SlaveClient } from './piazza-commands.ts';
-import { cursorPageOf, pageAtCursor } from '../cursors.ts';
-import { isElsewhere, KeysListing, type WantedKeys } from '../keys-listing.ts';
-import { databasesIn, keysPageOf } from '../scan.ts';
+import { cursorPageOf, pageAtCursor } from '../reads/cursors.ts';
+import { isElsewhere, KeysListing, type WantedKeys } from '../reads/keys-listing.ts';
+import { databasesIn, keysPageOf } from '../reads/scan.ts';
 import type { State } from '../../state.ts';
-import { SuspendedCommand } from '../../../redis/protocol/suspension/suspended-command.ts';
+import { SuspendedCommand } from '../../../redis/resp/suspension/suspended-command.ts';
 
 interface Looking extends ScatterGatherDeps {
   readonly cold: ColdCommands;

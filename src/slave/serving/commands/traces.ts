@@ -2,7 +2,7 @@
 import type { Partition } from '../../../common/ids.ts';
 import { encodeSpans, rounded } from '../../../common/message/trace.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
-import type { Finish } from '../../../redis/session/dispatcher.ts';
+import type { Finish } from '../../../redis/frontend/session/dispatcher.ts';
 import type { Instant } from '../../../common/time.ts';
 import type { Trace } from '../../replication/tracing.ts';
 import type { State } from '../../state.ts';

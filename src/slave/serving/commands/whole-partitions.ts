@@ -1,18 +1,18 @@
 /** Parses gateways' reads of whole partitions: `PIAZZA SCANPART`, `KEYSPART`, `CURSORPART` and `DATABASES`. */
-import { textOf, wrongArity } from '../../../redis/commands/errors.ts';
-import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
-import { integerOf } from '../../../redis/commands/parse/integer.ts';
-import { slotOfCursor } from '../../../redis/commands/scan-book.ts';
-import { partitionIn, slotIn } from '../../../redis/commands/parse/place-words.ts';
-import { isWord } from '../../../redis/commands/parse/word.ts';
+import { textOf, wrongArity } from '../../../redis/resp/errors.ts';
+import { KEY_BYTES_MAX } from '../../../common/limits.ts';
+import { integerOf } from '../../../redis/resp/parse/integer.ts';
+import { slotOfCursor } from '../../../redis/keyspace/scan-book.ts';
+import { partitionIn, slotIn } from '../../../redis/resp/parse/place-words.ts';
+import { isWord } from '../../../redis/resp/parse/word.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type Partition } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { partitionOf, slotsOf } from '../../../common/slot.ts';
 import type { State } from '../../state.ts';
-import { cursorPageOf, pageAtCursor } from '../cursors.ts';
-import type { Look, KeyLocation } from '../request.ts';
-import { badPlace, databasesIn, type KeysPage, keysPageOf, type Page, pageOf } from '../scan.ts';
+import { cursorPageOf, pageAtCursor } from '../reads/cursors.ts';
+import type { Look, KeyLocation } from '../requests/request.ts';
+import { badPlace, databasesIn, type KeysPage, keysPageOf, type Page, pageOf } from '../reads/scan.ts';
 
 export interface Asked {
   readonly name: keyof typeof questions;

@@ -10,7 +10,7 @@
 import type { Instant } from '../../../common/time.ts';
 import { Wave, WAVE_WRITES_MAX, type WaveOptions, type Writer } from '../../../common/wave.ts';
 import type { State } from '../../state.ts';
-import type { Request } from '../request.ts';
+import type { Request } from '../requests/request.ts';
 
 /**
  * The longest that a batch waits for the previous entry to commit. With slower commits, as between regions, it is

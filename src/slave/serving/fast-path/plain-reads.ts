@@ -10,12 +10,12 @@
  * Invariant: every reply is identical to what `data-commands.ts` would send.
  */
 import { isPast, NEVER } from '../../../redis/keyspace/time.ts';
-import { SHORT_KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
+import { SHORT_KEY_BYTES_MAX } from '../../../common/limits.ts';
 import { commands } from '../../../redis/commands/registry.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Key, Slot } from '../../../common/ids.ts';
 import type { Input, Output } from '../../../common/wire/in-place.ts';
-import { type CommandFigures, placeOf } from '../../../redis/session/info/command-figures.ts';
+import { type CommandFigures, placeOf } from '../../../redis/frontend/info/command-figures.ts';
 import { putBytes } from '../../../common/util/short-copy.ts';
 import { partitionOf, slotOf } from '../../../common/slot.ts';
 import { FOREVER, type Instant, instant } from '../../../common/time.ts';
@@ -25,8 +25,8 @@ import { isAuthority, type Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { ANSWER_BYTES_MAX, NONE } from '../../tables/answer-cache.ts';
 import { lookup } from '../../tables/tables.ts';
-import type { DataHost } from '../data-commands.ts';
-import { ownersTime } from '../committed-reads.ts';
+import type { DataHost } from '../commands/data-commands.ts';
+import { ownersTime } from '../reads/committed-reads.ts';
 import { prefetch } from '../prefetch/cold-keys.ts';
 import { WordsInPlace } from './words-in-place.ts';
 import { noteBroken } from '../../replication/table-damage.ts';

@@ -4,7 +4,7 @@
  *     *2 ⏎ $3 ⏎ GET ⏎ $5 ⏎ color ⏎
  *     count     word       word
  *
- * Only the common case is handled. Anything else, such as a long number, is left to the parser (`redis/protocol`).
+ * Only the common case is handled. Anything else, such as a long number, is left to the parser (`redis/resp`).
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Input } from '../../../common/wire/in-place.ts';

@@ -16,17 +16,17 @@ import { failedInBatch, mismatchText, type MoveStage } from '../../../common/mov
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import { checkCommand, keysOf } from '../../../redis/commands/check.ts';
-import { isWord } from '../../../redis/commands/parse/word.ts';
+import { isWord } from '../../../redis/resp/parse/word.ts';
 import { type Part, runPart } from '../../../redis/commands/part.ts';
 import { type Batch, batchIn } from '../../../redis/commands/piazza/batch.ts';
 import type { CommandSpec } from '../../../redis/commands/registry.ts';
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { Refusal, TOO_MUCH, TOO_SLOW } from '../../../redis/keyspace/refusal.ts';
-import { isScript } from '../../../redis/scripting/script-words.ts';
-import { type Unchecked, uncheckedIn } from '../../../redis/session/transactions/packed-commands.ts';
-import { refusalOfMissingPath } from '../../../redis/types/json/missing-paths.ts';
+import { isScript } from '../../../redis/frontend/scripting/script-words.ts';
+import { type Unchecked, uncheckedIn } from '../../../redis/frontend/transactions/packed-commands.ts';
+import { refusalOfMissingPath } from '../../../redis/datatypes/json/missing-paths.ts';
 import type { State } from '../../state.ts';
-import type { ClientCommand } from '../request.ts';
+import type { ClientCommand } from '../requests/request.ts';
 import { clearSome } from './clearing.ts';
 
 const APPLY = Buffer.from('APPLY');

@@ -10,14 +10,14 @@
 import type { Key } from '../../../common/ids.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { after, type Instant } from '../../../common/time.ts';
-import type { Request } from '../../../redis/protocol/request.ts';
-import type { ColdClient } from '../../../redis/session/local-slave.ts';
-import { denialOf } from '../../../redis/users/permission.ts';
+import type { Request } from '../../../redis/resp/request.ts';
+import type { ColdClient } from '../../../redis/frontend/session/local-slave.ts';
+import { denialOf } from '../../../redis/acl/permission.ts';
 import { isCounting } from './cold-counts.ts';
 import { type ReadingCommand, readingCommandOf } from './cold-keys.ts';
 import { type Scan, scanOf } from './cold-scans.ts';
 import type { Prefetch } from '../../../storage/table-store.ts';
-import { suspend } from '../../../redis/protocol/suspension/suspended-command.ts';
+import { suspend } from '../../../redis/resp/suspension/suspended-command.ts';
 
 /**
  * The longest wait for the disk. It is well below the request timeout, since the suspended connection may come from a

@@ -5,7 +5,7 @@
  */
 import { READS_AT_ONCE } from '../../../storage/prefetch/read-together.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { isWord } from '../../../redis/commands/parse/word.ts';
+import { isWord } from '../../../redis/resp/parse/word.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { replicasOf, type State } from '../../state.ts';

@@ -5,14 +5,14 @@
 import { Failure } from '../../../common/reply.ts';
 import { keyAbove } from '../../../common/store/ordered-store.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { noView } from '../../../redis/commands/errors.ts';
-import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
-import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
-import { isWord } from '../../../redis/commands/parse/word.ts';
+import { noView } from '../../../redis/resp/errors.ts';
+import { KEY_BYTES_MAX } from '../../../common/limits.ts';
+import { partitionIn } from '../../../redis/resp/parse/place-words.ts';
+import { isWord } from '../../../redis/resp/parse/word.ts';
 import { databaseSpan, placeInTable } from '../../log/store-layout.ts';
 import type { State } from '../../state.ts';
 import { cursorPageIn, keysPageIn, pageIn } from '../commands/whole-partitions.ts';
-import { before, type KeysPage, limitOfPage, type Page, placeOf } from '../scan.ts';
+import { before, type KeysPage, limitOfPage, type Page, placeOf } from '../reads/scan.ts';
 import { carriedOf } from './cold-keys.ts';
 import type { Prefetch } from '../../../storage/table-store.ts';
 

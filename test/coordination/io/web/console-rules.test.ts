@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { refusalOf } from '../../../../src/coordination/io/web/console-rules.ts';
 import { commands } from '../../../../src/redis/commands/registry.ts';
-import { argsOf } from '../../../redis/types/model.ts';
+import { argsOf } from '../../../redis/datatypes/model.ts';
 
 const refusal = (line: string, mayWrite = true): string | undefined =>
   refusalOf([argsOf(line)], { mayWrite });

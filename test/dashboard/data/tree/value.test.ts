@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { addingTo, changing } from '../../../../src/dashboard/data/tree/edits.ts';
 import { type Found, guarded, placeIn, ROOT, type Value } from '../../../../src/dashboard/data/tree/value.ts';
 import { bytesOf } from '../../../../src/dashboard/keys.ts';
-import { parsePath } from '../../../../src/redis/types/json/path/parser.ts';
+import { parsePath } from '../../../../src/redis/datatypes/json/path/parser.ts';
 
 const root = (type: string, count: number): Value => ({
   ...ROOT,

@@ -24,7 +24,7 @@ import type {
   Stage,
   View,
 } from '../../../../src/common/view.ts';
-import { encodeReply } from '../../../../src/redis/protocol/writer.ts';
+import { encodeReply } from '../../../../src/redis/resp/writer.ts';
 import { bulkText } from '../fake-session.ts';
 
 const storeOf = (number: number) => storeId(String(number).repeat(32));

@@ -6,7 +6,7 @@ import { keyRangesOf } from '../../../../src/redis/commands/cluster/key-ranges.t
 import { commandOf } from '../../../../src/redis/commands/registry.ts';
 import { epoch, slaveId, storeId } from '../../../../src/common/ids.ts';
 import type { Configuration, SlaveRecord, View } from '../../../../src/common/view.ts';
-import { encodeReply } from '../../../../src/redis/protocol/writer.ts';
+import { encodeReply } from '../../../../src/redis/resp/writer.ts';
 import { settings } from '../../../support/fakes/gateway-world.ts';
 
 const store = storeId('0'.repeat(32));

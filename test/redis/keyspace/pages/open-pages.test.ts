@@ -1,7 +1,7 @@
 /** Sorted sets with long members that begin alike. An earlier version has made their trees one higher with each member. */
 import { expect } from 'chai';
 
-import { encodeCollection } from '../../../../src/redis/types/collection.ts';
+import { encodeCollection } from '../../../../src/redis/datatypes/collection.ts';
 import { isHidden, key, type Key } from '../../../../src/common/ids.ts';
 import { Failure } from '../../../../src/common/reply.ts';
 import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
@@ -9,9 +9,9 @@ import { abandonment, pageKey } from '../../../../src/redis/keyspace/pages/write
 import { rootsAt } from '../../../../src/redis/keyspace/pages/large.ts';
 import { emptyPage, insertBranch } from '../../../../src/redis/keyspace/pages/page.ts';
 import { partOfEntry } from '../../../../src/redis/keyspace/pages/whole-collection.ts';
-import { typeOfRecord } from '../../../../src/redis/types/table.ts';
-import { rankOf } from '../../../../src/redis/types/zset/ranks.ts';
-import { argsOf, expectTalk, Model, textOf } from '../../types/model.ts';
+import { typeOfRecord } from '../../../../src/redis/datatypes/table.ts';
+import { rankOf } from '../../../../src/redis/datatypes/zset/ranks.ts';
+import { argsOf, expectTalk, Model, textOf } from '../../datatypes/model.ts';
 
 const Z = key(Buffer.from('z'));
 const DAMAGED = 'ERR this key is damaged and cannot be read: it can be deleted or replaced';

@@ -2,12 +2,12 @@
 import { expect } from 'chai';
 
 import type { Stamp } from '../../../../src/common/time.ts';
-import { nowhere } from '../../../../src/redis/keyspace/nowhere.ts';
+import { nowhere } from '../../../../src/redis/commands/nowhere.ts';
 import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
-import { Interpreter } from '../../../../src/redis/scripting/interpreter.ts';
-import { librariesFrom } from '../../../../src/redis/scripting/libraries.ts';
-import { Interruption } from '../../../../src/redis/scripting/long-scripts.ts';
-import { Model, textOf } from '../../types/model.ts';
+import { Interpreter } from '../../../../src/redis/frontend/scripting/interpreter.ts';
+import { librariesFrom } from '../../../../src/redis/frontend/scripting/libraries.ts';
+import { Interruption } from '../../../../src/redis/frontend/scripting/long-scripts.ts';
+import { Model, textOf } from '../../datatypes/model.ts';
 
 const FCALL = ['FCALL', 'f', '0'].map((word) => Buffer.from(word));
 const COUNTER = 'function() while true do coroutine.yield(redis.call("incr", "k")) end end';

@@ -3,13 +3,13 @@ import fc from 'fast-check';
 
 import { prng } from '../../../../src/common/util/prng.ts';
 import type { Reply } from '../../../../src/common/reply.ts';
-import { decodeReply } from '../../../../src/redis/protocol/scanner.ts';
-import { encodeReply } from '../../../../src/redis/protocol/writer.ts';
+import { decodeReply } from '../../../../src/redis/resp/scanner.ts';
+import { encodeReply } from '../../../../src/redis/resp/writer.ts';
 import { aggregate, parseAggregate } from '../../../../src/redis/search/aggregation/aggregate.ts';
 import { parseDefinition } from '../../../../src/redis/search/definition/parser.ts';
 import { FieldIndexes } from '../../../../src/redis/search/fields/field-indexes.ts';
 import type { Snapshot } from '../../../../src/redis/search/index/snapshot.ts';
-import { argsOf, textOf } from '../../types/model.ts';
+import { argsOf, textOf } from '../../datatypes/model.ts';
 import { searchModel } from '../model.ts';
 import { accountOf, finished, scopeOf, upTo } from '../structures/scopes.ts';
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { encodeReply } from '../../../../src/redis/protocol/writer.ts';
+import { encodeReply } from '../../../../src/redis/resp/writer.ts';
 import { infoAfter } from '../../../support/search-catalogs.ts';
 
 const sent = (creation: string, protocol: 2 | 3): string =>

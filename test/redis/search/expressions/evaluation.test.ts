@@ -5,7 +5,7 @@ import { Pacer } from '../../../../src/redis/search/expressions/pacer.ts';
 import { evaluatorOf } from '../../../../src/redis/search/expressions/evaluation.ts';
 import { parseExpression } from '../../../../src/redis/search/expressions/parser.ts';
 import { replyOf, type Value } from '../../../../src/redis/search/expressions/value.ts';
-import { textOf } from '../../types/model.ts';
+import { textOf } from '../../datatypes/model.ts';
 
 const evaluated = (source: string, values: Record<string, Value> = {}): Value =>
   evaluatorOf(parseExpression(source), {

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { parseDefinition } from '../../../../src/redis/search/definition/parser.ts';
 import { filterOf } from '../../../../src/redis/search/expressions/index-filter.ts';
-import { argsOf } from '../../types/model.ts';
+import { argsOf } from '../../datatypes/model.ts';
 
 describe('the filter of an index', () => {
   const passes = (key: string, fields: Record<string, string>, filter = '@__key=="guest"||@age>17') =>

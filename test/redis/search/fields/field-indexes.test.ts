@@ -1,13 +1,13 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { jsonMeterOf } from '../../../../src/redis/types/json/costs.ts';
+import { jsonMeterOf } from '../../../../src/redis/datatypes/json/costs.ts';
 import type { TagField } from '../../../../src/redis/search/definition/definition.ts';
 import { parseDefinition } from '../../../../src/redis/search/definition/parser.ts';
 import type { SearchDocument } from '../../../../src/redis/search/document.ts';
 import { FieldIndexes } from '../../../../src/redis/search/fields/field-indexes.ts';
-import { nodeOf } from '../../../../src/redis/types/json/document/node.ts';
-import { select } from '../../../../src/redis/types/json/path/selection.ts';
+import { nodeOf } from '../../../../src/redis/datatypes/json/document/node.ts';
+import { select } from '../../../../src/redis/datatypes/json/path/selection.ts';
 import { accountOf, finished, scopeOf } from '../structures/scopes.ts';
 import { pathOf } from '../../../../src/redis/search/paths.ts';
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { GeoIndex } from '../../../../src/redis/search/fields/geo-index.ts';
-import { distanceOf } from '../../../../src/redis/types/geo/shapes.ts';
+import { distanceOf } from '../../../../src/redis/datatypes/geo/shapes.ts';
 import { accountOf, finished, forSeeds, scopeOf, upTo } from '../structures/scopes.ts';
 
 const ROWS = 1_500;

@@ -2,9 +2,9 @@ import { expect } from 'chai';
 
 import { Double, Listing, Pairs, type Reply } from '../../../../src/common/reply.ts';
 import { Refusal } from '../../../../src/redis/keyspace/refusal.ts';
-import { encodeReply, weightOf } from '../../../../src/redis/protocol/writer.ts';
+import { encodeReply, weightOf } from '../../../../src/redis/resp/writer.ts';
 import { ResultList } from '../../../../src/redis/search/results/replies.ts';
-import { argsOf } from '../../types/model.ts';
+import { argsOf } from '../../datatypes/model.ts';
 import { searchModel } from '../model.ts';
 import { accountOf, forSeeds, upTo } from '../structures/scopes.ts';
 

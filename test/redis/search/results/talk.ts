@@ -1,6 +1,6 @@
 /** Conversations that begin with the same lines, and show the elements of a search's reply. */
 import { Listing, replyIn } from '../../../../src/common/reply.ts';
-import { expectTalk } from '../../types/model.ts';
+import { expectTalk } from '../../datatypes/model.ts';
 import { searchModel } from '../model.ts';
 
 export function talk(setup: string, lines: string): void {

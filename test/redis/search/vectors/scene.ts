@@ -1,5 +1,5 @@
 /** A vector index over JSON documents or hashes, without a keyspace. */
-import { jsonMeterOf } from '../../../../src/redis/types/json/costs.ts';
+import { jsonMeterOf } from '../../../../src/redis/datatypes/json/costs.ts';
 import type { VectorField } from '../../../../src/redis/search/definition/definition.ts';
 import type { SearchDocument } from '../../../../src/redis/search/document.ts';
 import { searchError } from '../../../../src/redis/search/errors.ts';
@@ -10,8 +10,8 @@ import {
   type VectorScope,
 } from '../../../../src/redis/search/vectors/vector-index.ts';
 import { advance, type Work } from '../../../../src/redis/search/work.ts';
-import { nodeOf } from '../../../../src/redis/types/json/document/node.ts';
-import { select } from '../../../../src/redis/types/json/path/selection.ts';
+import { nodeOf } from '../../../../src/redis/datatypes/json/document/node.ts';
+import { select } from '../../../../src/redis/datatypes/json/path/selection.ts';
 import { pathOf } from '../../../../src/redis/search/paths.ts';
 
 const newAccount = (): MemoryAccount =>

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { FEATURE_VERSION } from '../../../../src/common/feature-version.ts';
-import { flush } from '../../../../src/redis/types/generic/flush-command.ts';
+import { flush } from '../../../../src/redis/commands/generic/flush-command.ts';
 import { emptyingWrite, flushWrite } from '../../../../src/slave/serving/commands/flush.ts';
 import { dataSpan, tableIdsOf } from '../../../../src/slave/log/store-layout.ts';
 import { configuration, FILL_MS, P, SlaveBench } from '../../../support/fakes/slave-bench.ts';

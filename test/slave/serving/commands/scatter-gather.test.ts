@@ -5,8 +5,8 @@ import { checkCommand } from '../../../../src/redis/commands/check.ts';
 import { invariant } from '../../../../src/common/invariant.ts';
 import { Failure, type Reply } from '../../../../src/common/reply.ts';
 import { instant, stamp } from '../../../../src/common/time.ts';
-import { Client, nobody } from '../../../../src/slave/serving/client.ts';
-import { DataCommands } from '../../../../src/slave/serving/data-commands.ts';
+import { Client, nobody } from '../../../../src/slave/serving/links/client.ts';
+import { DataCommands } from '../../../../src/slave/serving/commands/data-commands.ts';
 import { flushOwned } from '../../../../src/slave/serving/commands/scatter-gather.ts';
 import {
   cluster,

@@ -3,8 +3,8 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { replicaAt } from '../../../../src/slave/state.ts';
-import { RequestParser } from '../../../../src/redis/protocol/request.ts';
-import { encodeCommand } from '../../../../src/redis/protocol/writer.ts';
+import { RequestParser } from '../../../../src/redis/resp/request.ts';
+import { encodeCommand } from '../../../../src/redis/resp/writer.ts';
 import { after, FOREVER, instant } from '../../../../src/common/time.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { ELSEWHERE, ServingScene } from '../../../support/fakes/serving-scene.ts';

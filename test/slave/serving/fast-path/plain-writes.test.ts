@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { encodeCommand } from '../../../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../../../src/redis/resp/writer.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { ELSEWHERE, ServingScene } from '../../../support/fakes/serving-scene.ts';
 import { K1, K2, K3 } from '../../../support/fakes/slave-bench.ts';

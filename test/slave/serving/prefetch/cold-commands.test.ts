@@ -3,10 +3,10 @@ import { expect } from 'chai';
 
 import { databaseOf, type Key, nameOf } from '../../../../src/common/ids.ts';
 import { instant } from '../../../../src/common/time.ts';
-import { type Request, requestOf } from '../../../../src/redis/protocol/request.ts';
+import { type Request, requestOf } from '../../../../src/redis/resp/request.ts';
 import { ColdCommands, WAIT_MS_MAX } from '../../../../src/slave/serving/prefetch/cold-commands.ts';
 import { readingCommandOf } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
-import { suspend } from '../../../../src/redis/protocol/suspension/suspended-command.ts';
+import { suspend } from '../../../../src/redis/resp/suspension/suspended-command.ts';
 
 const wordsOf = (line: string): readonly Buffer[] => line.split(' ').map((word) => Buffer.from(word));
 const batchOf = (...lines: readonly string[]): readonly Request[] => lines.map(wordsOf).map(requestOf);

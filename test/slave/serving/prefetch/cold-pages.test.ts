@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { FEATURE_VERSION } from '../../../../src/common/feature-version.ts';
 import { slotOf } from '../../../../src/common/slot.ts';
-import { encodeCommand } from '../../../../src/redis/protocol/writer.ts';
+import { encodeCommand } from '../../../../src/redis/resp/writer.ts';
 import { PlainWrites } from '../../../../src/slave/serving/fast-path/plain-writes.ts';
 import { prefetchCounts } from '../../../../src/slave/serving/prefetch/cold-counts.ts';
 import { readingCommandOf, readsReplaced } from '../../../../src/slave/serving/prefetch/cold-keys.ts';

@@ -1,8 +1,8 @@
 /** The date functions of expressions. Times are Unix timestamps in seconds, in UTC. An invalid time gives NULL. */
 import { type Pacer, OPERATION_BYTES } from '../pacer.ts';
-import { DAY_SECONDS, daysOf, type Time, timeOf } from '../time/calendar.ts';
-import { formatTime } from '../time/formatting.ts';
-import { parseTime } from '../time/parsing.ts';
+import { DAY_SECONDS, daysOf, type Time, timeOf } from '../../../../common/libc/time/calendar.ts';
+import { formatTime } from '../../../../common/libc/time/formatting.ts';
+import { parseTime } from '../../../../common/libc/time/parsing.ts';
 import { NULL, numberOf, type Value } from '../value.ts';
 import { type Builtin, checkCount, onlyArgument, stringAt } from './arguments.ts';
 

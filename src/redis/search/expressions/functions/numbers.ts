@@ -1,6 +1,6 @@
 /** The numeric and geographic functions of expressions. */
-import type { Point } from '../../../types/geo/geohash.ts';
-import { distanceOf } from '../../../types/geo/shapes.ts';
+import type { Point } from '../../../datatypes/geo/geohash.ts';
+import { distanceOf } from '../../../datatypes/geo/shapes.ts';
 import { EvaluationError } from '../evaluation-error.ts';
 import { numberOf, type Value } from '../value.ts';
 import { type Builtin, checkCount, onlyArgument } from './arguments.ts';

@@ -1,0 +1,229 @@
+/**
+ * FLUSHALL and FLUSHDB outside transactions and scripts, as scatter-gather commands. A partition with few keys has them
+ * deleted; a partition with more gets a new, empty table.
+ */
+import { isUncertain, uncertain } from '../../../common/fault.ts';
+import { key, type Partition, partition, SLOTS } from '../../../common/ids.ts';
+import { type Feature, supports } from '../../../common/feature-version.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { partitionOf, partitionOfKey, slotsOf } from '../../../common/slot.ts';
+import { addAll, addTo } from '../../../common/util/add-to.ts';
+import type { View } from '../../../common/view.ts';
+import {
+  type ScatterGather,
+  look,
+  NO_SWAPS,
+  type Page,
+  PAGE_KEYS,
+  populated,
+  type Question,
+  startsOf,
+  TOGETHER,
+  type KeysQuery,
+  WAS_SWAPPED,
+} from '../scatter-gather.ts';
+import { noView } from '../../resp/errors.ts';
+import type { CommandSpec } from '../registry.ts';
+import type { ScanPosition } from '../../keyspace/scan-book.ts';
+import { flushNotAllowed } from './flush.ts';
+
+/**
+ * The error if FLUSHALL or FLUSHDB cannot be part of a transaction. It is returned when the command is queued, so that
+ * the rest of the transaction does not run without the flush. A slave of an earlier version would skip the flush.
+ */
+export function refusalToQueueFlush(
+  { name }: CommandSpec,
+  view: View | undefined,
+  isAllowed: boolean,
+): Failure | undefined {
+  if (view === undefined) return noView;
+  if (view.settings.partitions > 1)
+    return new Failure(
+      `ERR '${name}' cannot be part of a transaction unless the cluster has a single partition (--partitions 1)`,
+    );
+  if (!supports(view, 'partition-flush'))
+    return new Failure(
+      `ERR '${name}' cannot be part of a transaction until all servers of the cluster run the new version`,
+    );
+  return isAllowed ? undefined : flushNotAllowed;
+}
+
+/**
+ * The database that a flush empties, or undefined for all databases. While only database 0 exists, FLUSHALL names just
+ * that one, because some servers may not support requests for the others.
+ */
+export const flushedBy = (
+  { name }: CommandSpec,
+  selected: number,
+  databases: number | undefined = 0,
+): number | undefined => (name === 'flushall' && databases > 0 ? undefined : selected);
+
+/** Whether all slaves support a feature. */
+export type Supports = (feature: Feature) => boolean;
+
+/**
+ * A partition with at most this many keys has them deleted, instead of getting a new table. The threshold is higher if
+ * `PAGE_KEYS` divided by the number of partitions is higher.
+ */
+const FEW_KEYS = 32;
+
+/**
+ * The maximum number of passes that scan and delete keys. Clients may write meanwhile, so another pass follows while
+ * more keys remain than can be deleted atomically. Each pass is usually shorter than the one before.
+ */
+const SCANS_MAX = 8;
+const TOO_MANY = 0;
+
+/**
+ * Runs a flush. A single partition is emptied atomically. If that takes too many deletions, a scan first deletes most
+ * keys. The final atomic step deletes what the scan has missed, such as a key that was renamed meanwhile.
+ */
+export function* flush(partitions: number, database: number | undefined, has: Supports): ScatterGather {
+  if (isAtOnce(partitions, has)) {
+    const [reply] = yield [{ kind: 'flush', partition: partition(0), database }];
+    if (reply !== TOO_MANY) return reply instanceof Failure ? reply : OK;
+  }
+  // Read the SWAPDB state once for all scans, so that a later scan does not empty a database that was swapped in.
+  const swaps = yield* swapsNow(partitions, !has('partition-flush'));
+  if (swaps instanceof Failure) return swaps;
+  for (let left = SCANS_MAX; left > 0; left -= 1) {
+    const reply = yield* flushByScan({ partitions, database, swaps }, has);
+    if (reply instanceof Failure && left < SCANS_MAX) break;
+    if (reply !== TOO_MANY) return reply;
+  }
+  return uncertain('partial');
+}
+
+const isAtOnce = (partitions: number, has: Supports): boolean => partitions === 1 && has('table-generations');
+
+/**
+ * The request to flush one partition. It carries `swaps`, because after a SWAPDB it would otherwise empty a different
+ * database from the one that was scanned.
+ */
+const flushOf = ({ database, swaps = NO_SWAPS }: Flushing, index: Partition): Question => ({
+  kind: 'flush',
+  partition: index,
+  database,
+  swaps,
+});
+
+function* flushRest(flushing: Flushing): ScatterGather {
+  const [reply] = yield [flushOf(flushing, partition(0))];
+  if (reply === TOO_MANY) return reply;
+  return reply instanceof Failure || reply === WAS_SWAPPED ? uncertain('partial') : OK;
+}
+
+/**
+ * Deletes all keys that exist in a database when the scan begins, and perhaps some that are written while it runs. An
+ * undefined `database` means all databases. If a SWAPDB intervenes, the reply says that the outcome is uncertain.
+ */
+function* flushByScan(
+  wanted: Pick<Flushing, 'partitions' | 'database' | 'swaps'>,
+  has: Supports,
+): ScatterGather {
+  const { partitions, database, swaps } = wanted;
+  // Slaves of earlier versions do not list expired keys, and delete in only one slot at a time.
+  const isSlotBySlot = !has('partition-flush');
+  const left = yield* populated(partitions, database);
+  if (left instanceof Failure) return left;
+  const flushing = { partitions, isSlotBySlot, swaps, database, hasDeleted: false };
+  for (const { places, database: one } of left) {
+    const rest = has('table-generations') ? yield* flushAtOnce(flushing, one, places) : places;
+    const failure = rest instanceof Failure ? rest : yield* flushKeyByKey(flushing, one, rest);
+    // A plain error would tell the client that nothing was done, which is untrue once keys have been deleted.
+    if (failure !== undefined) return flushing.hasDeleted ? uncertain('partial') : failure;
+  }
+  if (isAtOnce(partitions, has)) return yield* flushRest(flushing);
+  return (yield* swapsNow(partitions, isSlotBySlot)) === swaps ? OK : uncertain('partial');
+}
+
+interface Flushing {
+  readonly partitions: number;
+  readonly isSlotBySlot: boolean;
+  readonly swaps: Page['swaps'];
+  /** The database to empty, or undefined for all. */
+  readonly database: number | undefined;
+  hasDeleted: boolean;
+}
+
+type Asking<Result> = Generator<readonly Question[], Result | Failure, readonly Reply[]>;
+
+/**
+ * Deletes one page of keys per partition, and flushes the partitions that have more. Returns the positions where keys
+ * remain.
+ */
+function* flushAtOnce(flushing: Flushing, database: number, places: ScanPosition[]): Asking<ScanPosition[]> {
+  const { partitions } = flushing;
+  const count = Math.max(FEW_KEYS, Math.floor(PAGE_KEYS / partitions));
+  const left: ScanPosition[] = [];
+  while (places.length > 0) {
+    const large = yield* deletePages(flushing, { database, count }, places.splice(0, TOGETHER));
+    if (large instanceof Failure) return large;
+    if (large.length === 0) continue;
+    const replies = yield large.map(({ slot }) => flushOf(flushing, partitionOf(slot, partitions)));
+    const failure = failureAmong(replies, flushing);
+    if (failure !== undefined) return failure;
+    addAll(
+      left,
+      large.filter((_, index) => replies[index] !== 1),
+    );
+  }
+  return left;
+}
+
+function* flushKeyByKey(flushing: Flushing, database: number, places: ScanPosition[]): Asking<undefined> {
+  while (places.length > 0) {
+    const left = yield* deletePages(flushing, { database, count: PAGE_KEYS }, places.splice(0, TOGETHER));
+    if (left instanceof Failure) return left;
+    addAll(places, left);
+  }
+  return undefined;
+}
+
+/** Deletes one page of keys from each scan position. Returns the positions where more keys follow. */
+function* deletePages(
+  flushing: Flushing,
+  page: Pick<KeysQuery, 'database' | 'count'>,
+  places: readonly ScanPosition[],
+): Asking<readonly ScanPosition[]> {
+  const { partitions, isSlotBySlot } = flushing;
+  const deps = { partitions, hasExpired: !isSlotBySlot, match: '*', ...page };
+  const round = yield* look(places, deps);
+  if (round instanceof Failure) return round;
+  if (round.swaps !== flushing.swaps) return uncertain('partial');
+  const replies = yield deletionsOf(round.keys, deps, isSlotBySlot ? SLOTS : partitions);
+  return failureAmong(replies, flushing) ?? round.left;
+}
+
+function failureAmong(replies: readonly Reply[], flushing: Flushing): Failure | undefined {
+  flushing.hasDeleted ||= replies.some(mayHaveDeleted);
+  return replies.find((reply) => reply instanceof Failure);
+}
+
+const mayHaveDeleted = (reply: Reply): boolean => !(reply instanceof Failure) || isUncertain(reply);
+
+/** Reads the current SWAPDB state. Databases can be swapped only if there is a single partition. */
+function* swapsNow(
+  partitions: number,
+  isSlotBySlot: boolean,
+): Generator<readonly Question[], Page['swaps'] | Failure, readonly Reply[]> {
+  if (partitions > 1 || isSlotBySlot) return undefined;
+  const round = yield* look(startsOf(1), { partitions, database: 0, count: 1, match: '', hasExpired: true });
+  return round instanceof Failure ? round : round.swaps;
+}
+
+/** Divides the slots into `runs` equal ranges, and returns one delete request for each range that has keys. */
+function deletionsOf(
+  keys: readonly Buffer[],
+  { partitions, database }: Pick<KeysQuery, 'partitions' | 'database'>,
+  runs: number,
+): readonly Question[] {
+  const byRun = new Map<Partition, Buffer[]>();
+  for (const name of keys) addTo(byRun, partitionOfKey(key(name), runs), name);
+  return Array.from(byRun, ([run, theirs]) => ({
+    kind: 'delete',
+    partition: partitionOf(slotsOf(run, runs).first, partitions),
+    database,
+    keys: theirs,
+  }));
+}

@@ -1,0 +1,81 @@
+/**
+ * Parses the arguments of the field expiry commands: `key … FIELDS count field …`. They are validated in the same order
+ * as in Valkey.
+ */
+import { Failure } from '../../../common/reply.ts';
+import { invalidExpire, notAnInteger, syntaxError } from '../../resp/errors.ts';
+import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
+import { integerOf } from '../../resp/parse/integer.ts';
+import { isWord } from '../../resp/parse/word.ts';
+import { argument } from '../../keyspace/data.ts';
+import { anyInstantOf, type TimeContext } from '../expiry-time.ts';
+import { type Expiry, nextExpiry } from '../string/set-options.ts';
+
+export const wrongCount = new Failure(
+  'ERR numfields should be greater than 0 and match the provided number of fields',
+);
+
+/** The fields of `key FIELDS count field …`. */
+export function fieldsOf(args: readonly Buffer[], miscounted = wrongCount): readonly Buffer[] | Failure {
+  return isWord(argument(args, 2), 'fields') ? countedAt(args, 3, 1, miscounted) : syntaxError;
+}
+
+interface Syntax<Options> {
+  /** The index of the first option among the arguments. */
+  readonly from: number;
+  /** The number of arguments per field: 1 for a name, 2 for a name and a value. */
+  readonly width: number;
+  /** Parses the options. It is passed the arguments before FIELDS. */
+  readonly optionsOf: (args: readonly Buffer[]) => Options | Failure;
+}
+
+/** Parses a command that has options before `FIELDS count field …`. */
+export function optionsAndFieldsOf<Options>(
+  args: readonly Buffer[],
+  { from, width, optionsOf }: Syntax<Options>,
+): { readonly options: Options; readonly words: readonly Buffer[] } | Failure {
+  const at = args.findIndex((word, index) => index >= from && isWord(word, 'fields'));
+  if (at < 0 || at === args.length - 1) return wrongCount;
+  const options = optionsOf(args.slice(0, at));
+  if (options instanceof Failure) return options;
+  const words = countedAt(args, at + 1, width, wrongCount);
+  return words instanceof Failure ? words : { options, words };
+}
+
+function countedAt(
+  args: readonly Buffer[],
+  at: number,
+  width: number,
+  miscounted: Failure,
+): readonly Buffer[] | Failure {
+  const count = integerOf(argument(args, at));
+  if (count === undefined) return notAnInteger;
+  const words = args.slice(at + 1);
+  return count !== 0 && Number(count) * width === words.length ? words : miscounted;
+}
+
+export interface SetOptions {
+  readonly onKey: 'nx' | 'xx' | undefined;
+  readonly onFields: 'fnx' | 'fxx' | undefined;
+  readonly expiry: Expiry;
+}
+
+/** The options after `HSETEX key`. Each may be repeated, but not contradicted. */
+export function hsetexOptionsOf(args: readonly Buffer[]): SetOptions | Failure {
+  const parser = new ArgumentParser(args, 2);
+  let onKey: SetOptions['onKey'];
+  let onFields: SetOptions['onFields'];
+  let expiry: Expiry;
+  while (parser.hasMore) {
+    const named = parser.takeOneOf(['nx', 'xx', 'fnx', 'fxx'] as const);
+    if (named === undefined) expiry = nextExpiry(parser, 'keepttl', expiry);
+    else if (named !== (named === 'nx' || named === 'xx' ? (onKey ??= named) : (onFields ??= named)))
+      parser.fail();
+  }
+  return parser.finish({ onKey, onFields, expiry });
+}
+
+/** Parses the expiry time of fields. Unlike for a key, the number may be 0, but never negative. */
+export function fieldInstantOf(bytes: Buffer, context: TimeContext): number | Failure {
+  return (integerOf(bytes) ?? 0) < 0 ? invalidExpire(context.command) : anyInstantOf(bytes, context);
+}

@@ -1,0 +1,91 @@
+/** Converts a JSON value to native RESP types, for `JSON.RESP` and for `FORMAT EXPAND` in RESP3. */
+import { Encoded, Pairs, type Reply, Simple } from '../../../common/reply.ts';
+import type { Gathering } from '../../keyspace/gathering.ts';
+import * as nodes from './document/node.ts';
+import type { Node } from './document/node.ts';
+import { detached } from './document/text.ts';
+import { refusal } from './errors.ts';
+import { numberReply } from './scalars.ts';
+import { type Indentation, indented } from './text/indentation.ts';
+import { unquoted } from './text/strings.ts';
+
+const WRONG_FORMAT = refusal('ERR wrong reply format');
+
+/** `EXPAND1` leaves strings and containers as JSON text. */
+export type Expansion = 'EXPAND' | 'EXPAND1';
+
+/**
+ * Parses the argument of FORMAT. Returns undefined for `plain`, the command's name for plain JSON text.
+ * @throws Refusal if the format is unknown.
+ */
+export function expansionIn(word: Buffer, plain: 'STRING' | 'STRINGS'): Expansion | undefined {
+  const format = word.toString('latin1');
+  if (format === plain) return undefined;
+  if (format !== 'EXPAND' && format !== 'EXPAND1') throw WRONG_FORMAT;
+  return format;
+}
+
+export interface Expanding {
+  readonly expansion: Expansion;
+  readonly gathering: Gathering;
+  readonly indentation?: Indentation;
+}
+
+const TRUE = new Encoded(Buffer.from('#t\r\n'), 3, () => 1);
+const FALSE = new Encoded(Buffer.from('#f\r\n'), 3, () => 0);
+
+/** @throws Refusal if the value is too large for a reply. */
+export function expanded(node: Node, how: Expanding): Reply {
+  const { expansion, gathering, indentation } = how;
+  if (nodes.isBoolean(node)) return counted(nodes.isTrue(node) ? TRUE : FALSE, gathering);
+  if (expansion === 'EXPAND1' && (nodes.isContainer(node) || nodes.isString(node)))
+    return countedText(
+      indentation ? indented(nodes.textOf(node), indentation) : nodes.textOf(node),
+      gathering,
+    );
+  if (!nodes.isContainer(node)) return scalarReply(node, gathering);
+  const children: (readonly [Buffer, Reply])[] = [];
+  const elements: Reply[] = [];
+  nodes.forEachChild(node, (child) => {
+    if (nodes.isArray(node)) elements.push(expanded(child, how));
+    else children.push([nameReply(child, gathering), expanded(child, how)]);
+  });
+  return counted(nodes.isArray(node) ? elements : new Pairs(children), gathering);
+}
+
+const SIGNS = {
+  true: new Simple('true'),
+  false: new Simple('false'),
+  array: new Simple('['),
+  object: new Simple('{'),
+};
+
+/**
+ * A value in the form of `JSON.RESP`, in which a container is a list that begins with its bracket.
+ * @throws Refusal if the value is too large for a reply.
+ */
+export function respOf(node: Node, gathering: Gathering): Reply {
+  if (nodes.isBoolean(node)) return counted(nodes.isTrue(node) ? SIGNS.true : SIGNS.false, gathering);
+  if (!nodes.isContainer(node)) return scalarReply(node, gathering);
+  const list: Reply[] = [nodes.isArray(node) ? SIGNS.array : SIGNS.object];
+  nodes.forEachChild(node, (child) => {
+    if (nodes.isObject(node)) list.push(nameReply(child, gathering));
+    list.push(respOf(child, gathering));
+  });
+  return counted(list, gathering);
+}
+
+export const nameReply = (member: Node, gathering: Gathering): Buffer =>
+  countedText(unquoted(nodes.nameOf(member)), gathering);
+
+function scalarReply(node: Node, gathering: Gathering): Reply {
+  if (nodes.isString(node)) return countedText(unquoted(nodes.textOf(node)), gathering);
+  return counted(nodes.isNull(node) ? undefined : numberReply(nodes.digitsOf(node)), gathering);
+}
+
+const countedText = (text: Buffer, gathering: Gathering): Buffer => detached(counted(text, gathering));
+
+function counted<Counted extends Reply>(reply: Counted, gathering: Gathering): Counted {
+  gathering.add(Buffer.isBuffer(reply) ? reply.length : 0, 1);
+  return reply;
+}

@@ -1,0 +1,259 @@
+/** Evaluates XREAD and XREADGROUP. They return nil if there are no entries; BLOCK is handled in `blocking.ts`. */
+import { key } from '../../../common/ids.ts';
+import { scaledToMemory } from '../../../common/memory/limits.ts';
+import { Failure, NO_LIST, Pairs, type Reply } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { read, type Row, write } from '../row.ts';
+import { argument, type Read } from '../../keyspace/data.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
+import { bytesOfItem, listed, partFrom } from '../../keyspace/answer-part.ts';
+import { Gathering } from '../../keyspace/gathering.ts';
+import { checkName, countReply, entryReply, noKeyOrGroup, rowReply } from './answers.ts';
+import { groupBlocking, readerBlocking } from './blocking.ts';
+import type { Group } from './group.ts';
+import { type Id, ID_MAX, ID_MIN, idAfter, idBefore, idText, isSign, parseId } from './id.ts';
+import { advanced } from './lag.ts';
+import { countedOnce, decodeFields, idIn, type StreamRow } from './layout.ts';
+import { noteVisit, nowOf } from './opening.ts';
+import { type ReadOptions, readOptionsOf } from './read-options.ts';
+import { firstOf } from './sorted-rows.ts';
+import { Stream } from './stream.ts';
+
+/**
+ * The limit on what one XREADGROUP reads from a stream; one entry is always allowed. The limit is low because each
+ * delivery is stored, and so is the reply.
+ */
+const READ_MAX = { elements: 131_072, bytes: 16 << 20 };
+
+/**
+ * The limits for the next stream of an XREAD. XREAD writes nothing, so its streams share a higher limit, and each gets
+ * at least `READ_MAX`.
+ */
+function roomLeft(entries: number, { bytes }: Gathering): typeof READ_MAX {
+  return {
+    elements: Math.max(READ_MAX.elements, scaledToMemory(1 << 20) - entries),
+    bytes: Math.max(READ_MAX.bytes, scaledToMemory(128 << 20) - bytes),
+  };
+}
+
+const onlyInGroups = new Failure(
+  'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
+);
+
+const notInGroups = (sign: Buffer): Failure =>
+  new Failure(
+    `ERR The ${sign.toString()} ID is meaningless in the context of XREADGROUP: you want to read the history of this ` +
+      'consumer by specifying a proper ID, or use the > ID to get new messages. ' +
+      `The ${sign.toString()} ID would just return an empty result set.`,
+  );
+
+type StreamEntries = readonly [key: Buffer, entries: readonly Reply[]];
+
+const replyOf = (found: readonly StreamEntries[]): Reply =>
+  found.length === 0 ? NO_LIST : new Pairs(found, 'nested');
+
+function entriesBehind(
+  stream: Stream,
+  id: Id,
+  { count, room }: { count: number; room: typeof READ_MAX },
+  gathering: Gathering,
+): readonly StreamRow[] {
+  const range = firstOf({ from: stream.placeBehind(id), to: stream.rows.size }, count);
+  const rows = listed(stream.rows.items, partFrom(0, room), range);
+  for (const row of rows) gathering.add(bytesOfItem(row), 1);
+  return rows;
+}
+
+/**
+ * The maximum number of fields and values in an XREAD reply. Each needs a Buffer object, which takes far more memory
+ * than a short string's bytes.
+ */
+const TEXTS_MAX = 8 << 20;
+
+/** Builds replies for rows until `texts.left` fields and values are used up, but for at least one row. */
+function repliesWithin(rows: readonly StreamRow[], texts: { left: number }): readonly Reply[] {
+  const replies: Reply[] = [];
+  for (const [row, encoded] of rows) {
+    const fields = decodeFields(encoded);
+    replies.push([idText(idIn(row)), fields]);
+    texts.left -= fields.length;
+    if (texts.left <= 0) break;
+  }
+  return replies;
+}
+
+/** The id after which XREAD begins. */
+function startOf(stream: Stream, word: Buffer): Id | Failure {
+  if (isSign(word, '$')) return stream.lastId;
+  if (isSign(word, '+')) return idBefore(stream.lastId) ?? ID_MIN;
+  return isSign(word, '>') ? onlyInGroups : parseId(word);
+}
+
+const xread: Read = (args, data) => {
+  const options = readOptionsOf(args);
+  if (options instanceof Failure) return options;
+  const gathering = new Gathering();
+  const found: StreamEntries[] = [];
+  const texts = { left: scaledToMemory(TEXTS_MAX) };
+  let entries = 0;
+  for (const [index, name] of options.keys.entries()) {
+    const stream = data.open(key(name), Stream);
+    const start = startOf(stream, argument(options.ids, index));
+    if (start instanceof Failure) return start;
+    const rows = entriesBehind(
+      stream,
+      start,
+      { count: options.count, room: roomLeft(entries, gathering) },
+      gathering,
+    );
+    entries += rows.length;
+    if (rows.length > 0) found.push([name, repliesWithin(rows, texts)]);
+  }
+  if (data.lookups !== undefined)
+    data.lookups.wouldBlock = found.length === 0 && options.blockMs !== undefined;
+  return replyOf(found);
+};
+
+/** One stream of an XREADGROUP. */
+interface Source {
+  readonly name: Buffer;
+  readonly stream: Stream;
+  readonly group: Group;
+  /** The id from which the consumer rereads its pending entries, or undefined if it wants new entries. */
+  readonly historyFrom: Id | undefined;
+}
+
+function sourceOf(name: Buffer, word: Buffer, groupName: Buffer, writeSet: WriteSet): Source | Failure {
+  const stream = writeSet.open(key(name), Stream);
+  const group = stream.group(groupName);
+  if (group === undefined) return noKeyOrGroup(name, groupName, ' in XREADGROUP with GROUP option');
+  if (isSign(word, '$') || isSign(word, '+')) return notInGroups(word);
+  const id = isSign(word, '>') ? ID_MAX : parseId(word);
+  return id instanceof Failure ? id : { name, stream, group, historyFrom: idAfter(id) };
+}
+
+interface Reader {
+  readonly options: ReadOptions;
+  readonly now: number;
+  readonly aheadMs: number;
+  readonly gathering: Gathering;
+}
+
+function deliverNew(
+  { stream, group }: Source,
+  { options, now, gathering }: Reader,
+  count: number,
+): readonly Reply[] {
+  const { position } = group;
+  const rows = entriesBehind(stream, position.lastId, { count, room: READ_MAX }, gathering);
+  if (rows.length === 0) return [];
+  const ids = rows.map(([row]) => idIn(row));
+  group.setPosition(advanced(stream.summary, position, ids));
+  const delivery = { consumer: options.consumer, deliveredAt: now, count: 1n };
+  if (!options.isNoAck) for (const id of ids) group.deliver(id, delivery);
+  return rows.map(
+    options.claimMs === undefined ? rowReply : ([row, fields]) => claimReply(idIn(row), fields, 0, 0n),
+  );
+}
+
+/** An entry in a reply with CLAIM, which also includes the entry's idle time and its previous delivery count. */
+const claimReply = (id: Id, fields: Buffer, idleMs: number, count: bigint): Reply => [
+  idText(id),
+  decodeFields(fields),
+  idleMs,
+  countReply(count),
+];
+
+/** Claims idle pending entries, for the CLAIM option. An id whose entry was deleted is skipped, and stays pending. */
+function claimIdle(
+  { stream, group }: Source,
+  { options, now, aheadMs, gathering }: Reader,
+): readonly Reply[] {
+  const { consumer, claimMs } = options;
+  if (claimMs === undefined) return [];
+  const most = Math.min(options.count, READ_MAX.elements);
+  const bytesMax = gathering.bytes + READ_MAX.bytes;
+  const entries: Reply[] = [];
+  for (const pending of group.deliveredBy(claimMs === 0 ? Infinity : now - claimMs)) {
+    const { id, count, turn } = pending;
+    // In Redis, an entry that XNACK gave back counts as delivered in 1970.
+    const idleMs = now - (turn === undefined ? pending.deliveredAt : aheadMs);
+    if (turn !== undefined && idleMs < claimMs) continue;
+    if (entries.length >= most || gathering.bytes >= bytesMax) break;
+    const fields = stream.get(id);
+    if (fields === undefined) continue;
+    gathering.add(fields.length, 1);
+    group.deliver(id, { consumer, deliveredAt: now, count: countedOnce(count) });
+    entries.push(claimReply(id, fields, Math.max(0, idleMs), count));
+  }
+  return entries;
+}
+
+/** Redelivers a consumer's pending entries. An entry that has been deleted is returned with nil for its fields. */
+function deliverAgain(
+  { stream, group }: Source,
+  start: Id,
+  { options, now, gathering }: Reader,
+): readonly Reply[] {
+  const { consumer, count } = options;
+  const range = firstOf(group.pendingRange({ start, consumer }), Math.min(count, READ_MAX.elements));
+  const bytesMax = gathering.bytes + READ_MAX.bytes;
+  const entries: Reply[] = [];
+  for (const row of stream.rows.slice(range)) {
+    if (gathering.bytes >= bytesMax) break;
+    const { id, count: before } = group.pendingIn(row);
+    const fields = stream.get(id);
+    gathering.add(fields?.length ?? 0, 1);
+    if (fields !== undefined) group.deliver(id, { consumer, deliveredAt: now, count: countedOnce(before) });
+    entries.push(fields === undefined ? [idText(id), NO_LIST] : entryReply(id, fields));
+  }
+  return entries;
+}
+
+const xreadgroup: Write = (args, writeSet) => {
+  const options = readOptionsOf(args);
+  if (options instanceof Failure) return options;
+  const sources: Source[] = [];
+  for (const [index, name] of options.keys.entries()) {
+    const source = sourceOf(name, argument(options.ids, index), options.group ?? EMPTY, writeSet);
+    if (source instanceof Failure) return source;
+    sources.push(source);
+  }
+  const reader = { options, now: nowOf(writeSet), aheadMs: writeSet.aheadMs, gathering: new Gathering() };
+  return (
+    checkName(options.consumer) ?? replyOf(sources.flatMap((source) => readFrom(source, reader, writeSet)))
+  );
+};
+
+function readFrom(source: Source, reader: Reader, writeSet: WriteSet): readonly StreamEntries[] {
+  const { name, group, historyFrom } = source;
+  const { consumer, isNoAck, count } = reader.options;
+  if (historyFrom !== undefined) {
+    const entries = deliverAgain(source, historyFrom, reader);
+    noteVisit(group, { key: name, consumer, isActive: false }, writeSet);
+    return [[name, entries]];
+  }
+  const claimed = claimIdle(source, reader);
+  const fresh = claimed.length < count ? deliverNew(source, reader, count - claimed.length) : [];
+  noteVisit(
+    group,
+    { key: name, consumer, isActive: claimed.length > 0 || (!isNoAck && fresh.length > 0) },
+    writeSet,
+  );
+  return claimed.length + fresh.length === 0 ? [] : [[name, claimed.concat(fresh)]];
+}
+
+export const readingCommands: readonly Row[] = [
+  read('xread', xread, 'Read the entries after an id, or block until there are some', {
+    blocks: readerBlocking,
+    shaped: true,
+    remark: 'all keys in one partition; at most a million entries or about 128 MiB at once',
+  }),
+  write('xreadgroup', xreadgroup, 'Read entries for a consumer of a group, or block until there are some', {
+    blocks: groupBlocking,
+    event: [],
+    takes: true,
+    shaped: true,
+    remark: 'all keys in one partition; at most 131,072 entries or about 16 MiB of a stream at once',
+  }),
+];

@@ -1,0 +1,120 @@
+/**
+ * The commands that combine several sorted sets. Ordinary sets may be among them: each of their members has the score 1.
+ */
+import { key, type Key } from '../../../common/ids.ts';
+import { Failure } from '../../../common/reply.ts';
+import { notAnInteger, syntaxError } from '../../resp/errors.ts';
+import { integerOf } from '../../resp/parse/integer.ts';
+import { read, type Row, write } from '../row.ts';
+import type { Write } from '../../keyspace/write-set.ts';
+import { argument, type Data, type Read } from '../../keyspace/data.ts';
+import { isOfType } from '../../keyspace/entry.ts';
+import { MemberSet } from '../set/member-set.ts';
+import { answerOf, store } from './answers.ts';
+import {
+  type Combine,
+  difference,
+  eachInAll,
+  intersection,
+  type Operand,
+  type Source,
+  union,
+} from './combination.ts';
+import { type CombinationOptions, combinationOptionsOf, type OptionName } from './combination-options.ts';
+import { SortedSet } from './sorted-set.ts';
+
+interface Form {
+  /** The command's name. */
+  readonly name: string;
+  readonly combine: Combine;
+  readonly accepted: readonly OptionName[];
+}
+
+interface Asked extends CombinationOptions {
+  readonly sources: readonly Source[];
+}
+
+/** `number key … [option …]` */
+function askedIn(
+  words: readonly Buffer[],
+  data: Data,
+  { name, accepted }: Omit<Form, 'combine'>,
+): Asked | Failure {
+  const number = integerOf(argument(words, 0));
+  if (number === undefined) return notAnInteger;
+  if (number < 1) return new Failure(`ERR at least 1 input key is needed for '${name}' command`);
+  if (number >= words.length) return syntaxError;
+  const behind = 1 + Number(number);
+  // Redis looks at the keys before it reads the options.
+  const sets = words.slice(1, behind).map((word) => operandAt(key(word), data));
+  const options = combinationOptionsOf(words.slice(behind), accepted, sets.length);
+  if (options instanceof Failure) return options;
+  const sources = sets.map((set, index) => ({
+    set: options.isCounting ? withoutScores(set) : set,
+    weight: options.weights[index] ?? 1,
+  }));
+  return { sources, ...options };
+}
+
+/** @throws Refusal if the key holds neither a set nor a sorted set. */
+function operandAt(name: Key, data: Data): Operand {
+  if (!isOfType(data.entry(name), MemberSet.type)) return data.open(name, SortedSet);
+  const set = data.open(name, MemberSet);
+  return {
+    size: set.size,
+    members: { every: (goesOn) => set.members.every((member) => goesOn({ member, score: 1 })) },
+    scoreOf: (member) => (set.has(member) ? 1 : undefined),
+  };
+}
+
+const withoutScores = (set: Operand): Operand => ({
+  size: set.size,
+  members: { every: (goesOn) => set.members.every(({ member }) => goesOn({ member, score: 1 })) },
+  scoreOf: (member) => (set.scoreOf(member) === undefined ? undefined : 1),
+});
+
+const reader =
+  (form: Form): Read =>
+  (args, data) => {
+    const asked = askedIn(args.slice(1), data, form);
+    if (asked instanceof Failure) return asked;
+    return answerOf(form.combine(asked.sources, asked.aggregate), asked.hasScores);
+  };
+
+const storer =
+  (form: Form): Write =>
+  (args, writeSet) => {
+    const asked = askedIn(args.slice(2), writeSet, form);
+    if (asked instanceof Failure) return asked;
+    return store(key(argument(args, 1)), form.combine(asked.sources, asked.aggregate), writeSet);
+  };
+
+const zintercard: Read = (args, data) => {
+  const asked = askedIn(args.slice(1), data, { name: 'zintercard', accepted: ['limit'] });
+  if (asked instanceof Failure) return asked;
+  let count = 0;
+  eachInAll(asked.sources, asked.aggregate, () => (count += 1) !== asked.limit);
+  return count;
+};
+
+const WEIGHED = ['weights', 'aggregate'] as const;
+
+/** The command table rows for a command such as ZUNION, and for its STORE variant. */
+function pair(name: string, form: Omit<Form, 'name'>, summary: string): readonly Row[] {
+  const remark = 'all keys in one partition';
+  const stored = `${name}store`;
+  const reading: Form = { ...form, name, accepted: [...form.accepted, 'withscores'] };
+  return [
+    read(name, reader(reading), summary, { remark, shaped: true }),
+    write(stored, storer({ name: stored, ...form }), `${summary}, stored`, { remark, event: stored }),
+  ];
+}
+
+export const sortedSetCombining: readonly Row[] = [
+  ...pair('zunion', { combine: union, accepted: WEIGHED }, 'The union of sorted sets'),
+  ...pair('zinter', { combine: intersection, accepted: WEIGHED }, 'The intersection of sorted sets'),
+  ...pair('zdiff', { combine: difference, accepted: [] }, 'The difference of sorted sets'),
+  read('zintercard', zintercard, 'The size of the intersection of sorted sets', {
+    remark: 'all keys in one partition',
+  }),
+];

@@ -1,0 +1,242 @@
+/**
+ * Converts RediSearch's index definitions in an RDB dump (`ft_index0`) into FT.CREATE commands. Options that Piazza
+ * does not support stay in the command, so that the parser's error names them. SKIPINITIALSCAN is dropped, because
+ * RediSearch also indexes all keys of a dump that it loads.
+ */
+import type { FieldFlag } from '../../search/definition/definition.ts';
+import { LANGUAGES } from '../../search/definition/languages.ts';
+import {
+  commandOf,
+  flagWordsOf,
+  listed,
+  optional,
+  schemaOf,
+  type Word,
+} from '../../search/definition/words.ts';
+import type { ModulePart } from '../../rdb/values/module.ts';
+import { aliasItem, type CatalogItem } from './catalog-item.ts';
+
+/** The encoding version that introduced each feature. RediSearch 2.0 writes version 17, and 8.10 writes 27. */
+const SINCE = {
+  first: 17,
+  paths: 18,
+  vectorBytes: 20,
+  multiValues: 21,
+  coordinates: 23,
+  indexAll: 24,
+  vamana: 25,
+  rerank: 27,
+};
+const ENCODING_MAX = 27;
+
+const INDEX_BIT = { stopwords: 0x8, wide: 0x80, synonyms: 0x100, temporary: 0x200 };
+/** Inverted flags: an index has the option if the bit is not set. */
+const OPTION_BITS = { NOOFFSETS: 0x1, NOFIELDS: 0x2, NOFREQS: 0x10, NOHL: 0x40 };
+
+const TYPE_BIT = { text: 0x1, numeric: 0x2, geo: 0x4, tag: 0x8, vector: 0x10, shape: 0x20 };
+const PHONETIC_BIT = 0x8;
+const FLAG_BITS: Partial<Record<FieldFlag, number>> = {
+  SORTABLE: 0x1,
+  NOSTEM: 0x2,
+  NOINDEX: 0x4,
+  UNF: 0x20,
+  WITHSUFFIXTRIE: 0x40,
+  INDEXEMPTY: 0x100,
+  INDEXMISSING: 0x200,
+};
+
+const ALGORITHMS = ['FLAT', 'HNSW', 'TIERED', 'SVS-VAMANA'];
+const NUMBER_TYPES = ['FLOAT32', 'FLOAT64', 'BFLOAT16', 'FLOAT16', 'INT8', 'UINT8'];
+const METRICS = ['L2', 'IP', 'COSINE'];
+
+class LayoutError extends Error {
+  override readonly name = 'LayoutError';
+}
+
+/** Decodes the indexes and aliases in the module's data (`parts`). Returns undefined if the layout is unknown. */
+export function itemsOfRediSearch(
+  parts: readonly ModulePart[],
+  encoding: number,
+): readonly CatalogItem[] | undefined {
+  // The first value says at which stage Redis loads this data, and the second is the number of indexes.
+  if (parts.length === 2 && parts[1] === 0) return [];
+  if (encoding < SINCE.first || encoding > ENCODING_MAX) return undefined;
+  try {
+    const reader = new PartReader(parts.slice(1), encoding);
+    const items = reader.list(() => readIndex(reader)).flat();
+    return reader.isAtEnd ? items : undefined;
+  } catch (error) {
+    if (error instanceof LayoutError) return undefined;
+    throw error;
+  }
+}
+
+function readIndex(reader: PartReader): CatalogItem[] {
+  const name = reader.text();
+  const bits = reader.number();
+  const fields = reader.list(() => readField(reader));
+  const rule = readRule(reader);
+  const stopwords =
+    bits & INDEX_BIT.stopwords
+      ? listed(
+          'STOPWORDS',
+          reader.list(() => reader.text()),
+        )
+      : [];
+  const synonyms =
+    bits & INDEX_BIT.synonyms ? reader.list(() => [reader.text(), reader.list(() => reader.text())]) : [];
+  const lifeMs = reader.number();
+  const command = commandOf([
+    'FT.CREATE',
+    name,
+    ...rule,
+    ...stopwords,
+    ...Object.entries(OPTION_BITS).flatMap(([option, bit]) => (bits & bit ? [] : [option])),
+    ...(bits & INDEX_BIT.wide ? ['MAXTEXTFIELDS'] : []),
+    ...(bits & INDEX_BIT.temporary ? ['TEMPORARY', lifeMs / 1_000] : []),
+    ...schemaOf(fields),
+  ]);
+  const lack = synonyms.length > 0 ? 'synonyms are not supported' : undefined;
+  return [
+    { kind: 'index', name, index: name, command, lack },
+    ...reader.list(() => aliasItem(reader.text(), name)),
+  ];
+}
+
+function readRule(reader: PartReader): Word[] {
+  const keys = [
+    'ON',
+    reader.text(),
+    ...listed(
+      'PREFIX',
+      reader.list(() => reader.text()),
+    ),
+  ];
+  const texts = ['FILTER', 'LANGUAGE_FIELD', 'SCORE_FIELD', 'PAYLOAD_FIELD'].flatMap((name) =>
+    optional(name, reader.optionalText()),
+  );
+  const defaults = ['SCORE', reader.number(), 'LANGUAGE', reader.oneOf(LANGUAGES)];
+  // Skip INDEXALL, which affects only the speed of some queries.
+  if (reader.has('indexAll')) reader.skip(1);
+  return [...keys, ...texts, ...defaults];
+}
+
+function readField(reader: PartReader): Word[] {
+  const name = reader.text();
+  const path = reader.has('paths') ? reader.optionalText() : undefined;
+  const type = reader.number();
+  const bits = reader.number();
+  reader.skip(1); // The field's index among the sortable fields.
+  return [
+    path ?? name,
+    'AS',
+    name,
+    ...readType(reader, type),
+    ...(bits & PHONETIC_BIT ? ['PHONETIC'] : []),
+    ...flagWordsOf((flag) => (bits & (FLAG_BITS[flag] ?? 0)) !== 0),
+  ];
+}
+
+function readType(reader: PartReader, type: number): Word[] {
+  switch (type) {
+    case TYPE_BIT.text:
+      reader.skip(1); // The field's index among the text fields.
+      return ['TEXT', 'WEIGHT', reader.number()];
+    case TYPE_BIT.tag:
+      return [
+        'TAG',
+        ...(reader.number() & 1 ? ['CASESENSITIVE'] : []),
+        ...optional('SEPARATOR', reader.text() || undefined),
+      ];
+    case TYPE_BIT.numeric:
+      return ['NUMERIC'];
+    case TYPE_BIT.geo:
+      return ['GEO'];
+    case TYPE_BIT.vector:
+      return ['VECTOR', ...readVector(reader)];
+    case TYPE_BIT.shape:
+      if (reader.has('coordinates')) reader.skip(1);
+      return ['GEOSHAPE'];
+    default:
+      throw new LayoutError();
+  }
+}
+
+function readVector(reader: PartReader): Word[] {
+  if (reader.has('vectorBytes')) reader.skip(1);
+  let algorithm = reader.oneOf(ALGORITHMS);
+  if (algorithm === 'TIERED') {
+    algorithm = reader.oneOf(ALGORITHMS);
+    reader.skip(1); // A threshold for work in the background.
+  }
+  const shared = [
+    'TYPE',
+    reader.oneOf(NUMBER_TYPES),
+    'DIM',
+    reader.number(),
+    'DISTANCE_METRIC',
+    reader.oneOf(METRICS),
+  ];
+  if (reader.has('multiValues')) reader.skip(1);
+  // Skip INITIAL_CAP and, for FLAT, BLOCK_SIZE.
+  if (!reader.has('vamana')) reader.skip(algorithm === 'FLAT' ? 2 : 1);
+  if (algorithm === 'SVS-VAMANA') reader.skip(6);
+  if (algorithm !== 'HNSW') return listed(algorithm, shared);
+  const graph = ['M', 'EF_CONSTRUCTION', 'EF_RUNTIME'].flatMap((name) => [name, reader.number()]);
+  // Zero stands for the default.
+  const epsilon = reader.has('vamana') ? optional('EPSILON', reader.number() || undefined) : [];
+  if (reader.has('rerank')) reader.skip(1);
+  return listed(algorithm, [...shared, ...graph, ...epsilon]);
+}
+
+class PartReader {
+  readonly #parts: readonly ModulePart[];
+  readonly #encoding: number;
+  #at = 0;
+
+  constructor(parts: readonly ModulePart[], encoding: number) {
+    this.#parts = parts;
+    this.#encoding = encoding;
+  }
+
+  get isAtEnd(): boolean {
+    return this.#at === this.#parts.length;
+  }
+
+  has(feature: keyof typeof SINCE): boolean {
+    return this.#encoding >= SINCE[feature];
+  }
+
+  skip(count: number): void {
+    this.#at += count;
+  }
+
+  number(): number {
+    const part = this.#parts[this.#at++];
+    if (typeof part !== 'number') throw new LayoutError();
+    return part;
+  }
+
+  /** Reads a string, and strips the terminating zero byte that most strings have. */
+  text(): string {
+    const part = this.#parts[this.#at++];
+    if (typeof part !== 'string') throw new LayoutError();
+    return part.endsWith('\0') ? part.slice(0, -1) : part;
+  }
+
+  optionalText(): string | undefined {
+    return this.number() === 0 ? undefined : this.text();
+  }
+
+  /** Reads an enum. An unknown value from a later version is returned as a number, which the parser refuses. */
+  oneOf(names: readonly string[]): string {
+    const number = this.number();
+    return names[number] ?? `${number}`;
+  }
+
+  list<Element>(read: () => Element): Element[] {
+    const elements: Element[] = [];
+    for (let left = this.number(); left > 0; left -= 1) elements.push(read());
+    return elements;
+  }
+}

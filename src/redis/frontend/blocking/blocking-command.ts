@@ -1,0 +1,315 @@
+/**
+ * One client's blocking command: sends it to the key's owner, interprets the replies, and finally answers the client.
+ * The command's `BlockingRule` (`datatypes/blocking-rule.ts`) describes how it blocks, and `blocked-clients.ts`
+ * controls the timing.
+ */
+import { beginsWith, isLostPartition, isUncertain, refusalIn } from '../../../common/fault.ts';
+import { type Key, keysIn } from '../../../common/ids.ts';
+import { invariant } from '../../../common/invariant.ts';
+import type { Mark } from '../../../common/mark.ts';
+import { Failure, Listing, NO_LIST, type Reply } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { keysOf } from '../../commands/check.ts';
+import { inDatabase } from '../../keyspace/database.ts';
+import { isWrongType } from '../../resp/errors.ts';
+import { commandOf, type CommandSpec } from '../../commands/registry.ts';
+import type { Ticket } from '../../resp/answer-queue.ts';
+import { type Request, requestOf } from '../../resp/request.ts';
+import { decodeReply } from '../../resp/scanner.ts';
+import type { BlockedClients, WaitingRequest } from './blocked-clients.ts';
+import type { BlockedRequest, Ending } from './request.ts';
+import type { BlockingRule, Query, Finding } from '../../datatypes/blocking-rule.ts';
+import type { Command, Wait } from './wait.ts';
+import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
+import type { RetryingClient } from '../../resp/suspension/retry-queue.ts';
+
+export interface BlockingClient extends RetryingClient {
+  database: number;
+  /** The id of the current command for client-side caching, if any (`common/mark.ts`). */
+  mark?: Mark | undefined;
+  reply(reply: Reply): void;
+  defer(blocks?: boolean): Ticket;
+  /**
+   * Restarts the timing of the blocking command, so that time spent blocked is not counted. Absent where commands are
+   * not timed.
+   */
+  restartClock?(): void;
+}
+
+/** The slave or the gateway: how its clients reach the owners of keys. */
+export interface Router<C> {
+  /** Sends a command to the owner, after all the client's earlier commands. The reply goes to `ticket`. */
+  ask(client: C, spec: CommandSpec, request: Request, ticket: Ticket): void;
+  /** Whether owners can keep blocked clients waiting. Defaults to true. */
+  keepsWaiters?(): boolean;
+  /**
+   * Begins a wait at the owner, after all the client's earlier commands. Returns a function that withdraws the wait.
+   */
+  wait(client: C, command: Command, wait: Wait): () => void;
+  /**
+   * Refuses the client's commands that have not been sent to an owner yet. Absent where commands are never queued for
+   * sending.
+   */
+  withdraw?(client: C): void;
+}
+
+type Send = (command: Command, ticket: Ticket) => void;
+
+const unblocked = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
+
+/** Whether this is a blocking call. Also true if the blocking rule rejects the arguments. */
+export const mayBlock = ({ blocks }: CommandSpec, args: readonly Buffer[]): boolean =>
+  blocks?.timeout(args) !== undefined;
+
+/** Answers the command at once, or blocks the client. Returns false, and does nothing, if this call cannot block. */
+export function block<C extends { readonly connection: BlockingClient }>(
+  client: C,
+  { spec, args, denial }: Command & Pick<Setup, 'denial'>,
+  blocked: BlockedClients,
+  router: Router<C>,
+): boolean {
+  const { connection } = client;
+  const { database } = connection;
+  const rule = spec.blocks;
+  const timeoutMs = rule?.timeout(args);
+  if (rule === undefined || timeoutMs === undefined) return false;
+  if (timeoutMs instanceof Failure) {
+    connection.reply(timeoutMs);
+    return true;
+  }
+  // Pin the database: `PIAZZA IN` selects one only temporarily, so it may differ by the time of a retry.
+  const send: Send = (sent, ticket) =>
+    inDatabase(connection, database, () => router.ask(client, sent.spec, requestOf(sent.args), ticket));
+  // Copy the arguments, since a request's bytes are valid only during this event-loop turn.
+  const command = { spec, args: args.map((arg) => Buffer.from(arg)) };
+  const begin: Setup['begin'] = (sent, wait) =>
+    inDatabase(connection, database, () => router.wait(client, sent, wait));
+  const suspended = new SuspendedCommand(connection, (why) => {
+    blocked.interrupt(connection, why);
+    // An attempt is in flight. If it popped an element much later, the client might be gone and the element lost.
+    if (why === 'hang-up' && blocked.isWaiting(connection)) router.withdraw?.(client);
+  });
+  const request = new BlockingCommand(connection, command, {
+    rule,
+    timeoutMs,
+    send,
+    begin,
+    denial,
+    suspended,
+  });
+  if (router.keepsWaiters?.() === false) blocked.retrying.begin(request);
+  else blocked.begin(request);
+  // The client blocks only after the wait has begun, because a connection that is already closing interrupts at once.
+  suspended.block();
+  return true;
+}
+
+interface Setup {
+  readonly suspended: SuspendedCommand;
+  readonly rule: BlockingRule;
+  readonly timeoutMs: number;
+  readonly send: Send;
+  readonly begin: (command: Command, wait: Wait) => () => void;
+  /** The error if the client's user may not run this command any more. */
+  readonly denial?: ((args: readonly Buffer[]) => Failure | undefined) | undefined;
+}
+
+class BlockingCommand implements WaitingRequest {
+  readonly client: BlockingClient;
+  readonly suspended: SuspendedCommand;
+  readonly keys: readonly Key[];
+  readonly group: string | object;
+  readonly endsWithKey: boolean;
+  readonly timeoutMs: number;
+  readonly retryMs: number | undefined;
+  readonly isWokenBy: BlockedRequest['isWokenBy'];
+  hasBlocked = false;
+  readonly #spec: CommandSpec;
+  readonly #rule: BlockingRule;
+  /** All keys of the command, including those on which it does not block. */
+  readonly #allKeys: readonly Key[];
+  readonly #send: Send;
+  readonly #begin: Setup['begin'];
+  readonly #denial: () => Failure | undefined;
+  readonly #ticket: Ticket;
+  #args: readonly Buffer[];
+  /** The step that resolves arguments such as `$` in XREAD before the first attempt. Cleared once it has succeeded. */
+  #resolve: BlockingRule['resolve'];
+  /** Gives the client the reply to its last attempt. */
+  #tell: () => void = () => undefined;
+  #since = 0;
+  #isWithdrawn = false;
+  /** Ends the wait that is under way. */
+  #interrupt: () => void = () => undefined;
+
+  constructor(
+    client: BlockingClient,
+    { spec, args }: Command,
+    { rule, timeoutMs, send, begin, denial, suspended }: Setup,
+  ) {
+    this.#allKeys = keysIn(client.database, keysOf(spec, args));
+    this.client = client;
+    this.suspended = suspended;
+    this.keys = rule.keys?.(this.#allKeys) ?? this.#allKeys;
+    // With `wakes: 'all'`, each client gets its own queue, so that every change wakes it and it waits for nobody.
+    this.group = rule.wakes === 'all' ? this : (rule.queue?.(args) ?? spec.group);
+    this.timeoutMs = timeoutMs;
+    this.retryMs = rule.retryMs?.(args);
+    this.isWokenBy = rule.isWokenBy;
+    this.endsWithKey = rule.endsWithKey === true;
+    this.#spec = spec;
+    this.#rule = rule;
+    this.#send = send;
+    this.#begin = begin;
+    this.#denial = () => denial?.(args);
+    this.#ticket = client.defer(true);
+    this.#args = args;
+    this.#resolve = rule.resolve;
+  }
+
+  ask(hear: (finding: Finding) => void, ready?: Key): void {
+    this.client.restartClock?.();
+    if (this.#resolve === undefined) return this.#attempt(hear, ready);
+    // Send the queries that resolve the arguments without the command's tracking id (mark). Otherwise client-side
+    // caching would conclude that the blocking command has run, and delay invalidations until its reply (M10).
+    const { mark } = this.client;
+    this.client.mark = undefined;
+    this.#resolve(this.#args, this.#query, (resolved) => {
+      this.client.mark = mark;
+      if (resolved instanceof Failure) {
+        this.#tell = () => this.#ticket.answer(resolved);
+        return hear(findingOf(resolved));
+      }
+      this.#args = resolved;
+      this.#resolve = undefined;
+      this.#attempt(hear, ready);
+    });
+  }
+
+  wait(hear: (finding: Finding) => void): void {
+    const heard = (finding: Finding): void => {
+      this.hasBlocked ||= finding === 'nothing';
+      hear(finding);
+    };
+    if (this.#spec.kind === 'write') return this.#waitAtOwner(heard);
+    // Try a plain read first. A wait is sent like a write, with a sequence number for deduplication, whereas a read can
+    // simply be repeated after any failure.
+    this.ask((finding) => {
+      this.hasBlocked ||= finding === 'nothing';
+      if (finding !== 'nothing' || this.#isWithdrawn) heard(finding);
+      else this.#waitAtOwner(heard);
+    });
+  }
+
+  withdraw(): void {
+    this.#isWithdrawn = true;
+    this.#interrupt();
+  }
+
+  review(): void {
+    if (this.#denial() !== undefined) this.#interrupt();
+  }
+
+  #waitAtOwner(hear: (finding: Finding) => void): void {
+    this.client.restartClock?.();
+    let isOver = false;
+    const outcome = this.#ticketFor((reply) => {
+      isOver = true;
+      this.#interrupt = () => undefined;
+      if (this.hasBlocked) this.client.restartClock?.();
+      hear(this.#spec.kind === 'read' && isOfWrites(reply) ? 'refused' : findingOf(reply));
+    });
+    const denial = this.#denial();
+    if (denial !== undefined) return outcome.answer(denial);
+    const blocked = (since: number): void => {
+      this.#since = since;
+      this.hasBlocked = true;
+    };
+    const interrupt = this.#begin(
+      { spec: this.#spec, args: this.#args },
+      { since: this.#since, blocked, outcome },
+    );
+    // eslint-disable-next-line @typescript-eslint/no-unnecessary-condition -- The outcome may come at once.
+    if (!isOver) this.#interrupt = interrupt;
+  }
+
+  /**
+   * A ticket that saves the reply for the client, and passes it to `hear`. An encoded reply is decoded only if it is an
+   * error.
+   */
+  #ticketFor(hear: (reply: Reply) => void): Ticket {
+    return {
+      answer: (reply) => {
+        this.#tell = () => this.#ticket.answer(reply);
+        hear(reply);
+      },
+      answerRaw: (raw) => {
+        this.#tell = () => this.#ticket.answerRaw(raw);
+        hear(errorIn(raw) ?? raw);
+      },
+    };
+  }
+
+  probe(hear: (isEmpty: boolean | undefined) => void): void {
+    const { probe } = this.#rule;
+    if (probe === undefined || this.#resolve !== undefined) hear(undefined);
+    else probe(this.#allKeys, this.#query, hear);
+  }
+
+  end(ending: Ending): void {
+    if (ending !== 'answered') this.client.restartClock?.();
+    if (ending === 'answered') this.#tell();
+    else if (ending === 'dismissed') this.#ticket.answerRaw(EMPTY);
+    else this.#ticket.answer(ending === 'timeout' ? NO_LIST : unblocked);
+    this.suspended.resume();
+    if (ending === 'dismissed') this.client.closeAfterReplies();
+  }
+
+  #attempt(hear: (finding: Finding) => void, ready: Key | undefined): void {
+    const { retry, onWrongType } = this.#rule;
+    const ticket = this.#ticketFor((reply) => {
+      const finding = findingOf(reply);
+      if (finding !== 'other-type' || ready === undefined) hear(finding);
+      else if (onWrongType === undefined) hear('answer');
+      else onWrongType(this.#allKeys, this.#query, hear);
+    });
+    const denial = this.#denial();
+    if (denial !== undefined) return ticket.answer(denial);
+    const args = ready === undefined || retry === undefined ? this.#args : retry(this.#args, ready);
+    this.#send({ spec: this.#spec, args }, ticket);
+  }
+
+  readonly #query: Query = (name, args, hear) => {
+    const word = Buffer.from(name);
+    const spec = commandOf(word);
+    invariant(spec !== undefined, `${name} is a command`);
+    // Keys of several partitions are refused, as for the command itself.
+    this.#send(
+      { spec: { ...spec, splits: undefined }, args: [word, ...args] },
+      {
+        answer: (reply) => hear(reply instanceof Listing ? reply.elements : reply),
+        answerRaw: (raw) => hear(decodeReply(raw)),
+      },
+    );
+  };
+}
+
+function findingOf(reply: Reply): Finding {
+  if (reply === undefined || reply === NO_LIST) return 'nothing';
+  if (!(reply instanceof Failure)) return 'answer';
+  if (isWrongType(reply)) return 'other-type';
+  const refusal = refusalIn(reply.text);
+  return refusal === undefined || refusal === 'MOVED' || isLostPartition(reply.text) ? 'answer' : 'refused';
+}
+
+/**
+ * Whether the reply is an error that only writes get. A blocking read gets one because its wait is sent as a write; the
+ * read can be repeated.
+ */
+const isOfWrites = (reply: Reply): boolean =>
+  reply instanceof Failure && (isUncertain(reply) || beginsWith(reply, 'ABORTED '));
+
+const MINUS = 0x2d;
+
+const errorIn = (raw: Buffer): Failure | undefined =>
+  raw[0] === MINUS ? new Failure(raw.toString('latin1', 1, raw.length - 2)) : undefined;

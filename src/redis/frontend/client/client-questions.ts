@@ -1,0 +1,83 @@
+/**
+ * The CLIENT subcommands that are broadcast to all servers. A `Spread` says how long to wait for the other servers, and
+ * how to merge their replies with the local one.
+ */
+import { beginsWith, uncertain } from '../../../common/fault.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
+import { isWord } from '../../resp/parse/word.ts';
+import type { Outcome, Question } from '../../mesh/machines.ts';
+import { noSuchClient } from './client-kill.ts';
+
+/** How long KILL, PAUSE and the like wait for other servers. Exceeds the time needed to declare a server dead. */
+export const CHANGE_WAIT_MS = 5_000;
+
+/**
+ * How long a listing waits for the other machines. Dashboards poll, and prefer a list that lacks one machine to an
+ * error.
+ */
+export const LIST_WAIT_MS = 2_000;
+
+export interface Spread extends Pick<Question, 'waitMs' | 'isConclusive'> {
+  merged(own: Reply, outcome: Outcome): Reply;
+}
+
+export const unanswered = (silent: readonly string[]): string => `no answer from ${silent.join(', ')}`;
+
+/** Merges the replies if every server answered. Otherwise the command's outcome is reported as uncertain. */
+const ifAllAnswered =
+  (merged: (answers: readonly Reply[]) => Reply): Spread['merged'] =>
+  (own, { answers, silent }) =>
+    silent.length > 0
+      ? uncertain('unconfirmed', unanswered(silent))
+      : (answers.find(isRefusal) ?? merged([own, ...answers]));
+
+/** Whether a server's reply is a real error. "No such client" or "No such user" only means it had nothing to close. */
+const isRefusal = (answer: Reply): boolean =>
+  answer instanceof Failure && !beginsWith(answer, 'ERR No such ');
+
+const sumOf = (answers: readonly Reply[]): number =>
+  answers.reduce<number>((sum, answer) => sum + (typeof answer === 'number' ? answer : 0), 0);
+
+const isOne = (answer: Reply): boolean => answer === 1;
+const isOk = (answer: Reply): boolean => answer instanceof Simple;
+
+const idOf = (line: string): number => Number.parseInt(line.slice('id='.length), 10);
+
+/** Merges the machines' client lists in order of id, which is the order of connection. */
+function listOf(own: Reply, { answers }: Outcome): Reply {
+  const lists = [own, ...answers].filter((answer) => Buffer.isBuffer(answer));
+  const lines = lists.flatMap((list) => list.toString('latin1').split('\n').slice(0, -1));
+  const sorted = lines.map((line) => ({ line, id: idOf(line) })).sort((a, b) => a.id - b.id);
+  return Buffer.from(sorted.map(({ line }) => `${line}\n`).join(''), 'latin1');
+}
+
+const list: Spread = { waitMs: LIST_WAIT_MS, merged: listOf };
+const everywhere: Spread = { waitMs: CHANGE_WAIT_MS, merged: ifAllAnswered(() => OK) };
+const counted: Spread = { waitMs: CHANGE_WAIT_MS, merged: ifAllAnswered(sumOf) };
+const byId: Spread = { ...counted, isConclusive: isOne };
+const byAddress: Spread = {
+  waitMs: CHANGE_WAIT_MS,
+  isConclusive: isOk,
+  merged: ifAllAnswered((answers) => (answers.some(isOk) ? OK : noSuchClient)),
+};
+
+/**
+ * How CONFIG REWRITE waits for the other servers. They have already been notified of the rewrite, and each replies with
+ * an error if it could not write its config file.
+ */
+export const rewritten: Spread = everywhere;
+
+/** How to broadcast a CLIENT subcommand. Undefined if the subcommand is purely local. */
+export function spreadOf([, word = EMPTY, ...rest]: readonly Buffer[]): Spread | undefined {
+  if (isWord(word, 'list')) return list;
+  if (isWord(word, 'pause') || isWord(word, 'unpause')) return everywhere;
+  if (isWord(word, 'unblock')) return byId;
+  if (!isWord(word, 'kill')) return undefined;
+  if (rest.length === 1) return byAddress;
+  return rest.length === 2 && isWord(rest[0] ?? EMPTY, 'id') ? byId : counted;
+}
+
+/** Whether the local reply makes a broadcast unnecessary: the command is invalid, or its single target was local. */
+export const isFinal = ({ isConclusive }: Spread, own: Reply): boolean =>
+  (own instanceof Failure && own !== noSuchClient) || isConclusive?.(own) === true;

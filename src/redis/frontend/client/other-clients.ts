@@ -1,0 +1,219 @@
+/**
+ * Lets CLIENT and INFO cover the clients of all servers when several servers act as one Redis (protocol, M6). Client
+ * lists are not replicated. Instead, a command runs locally, under its user's ACL, and is then broadcast.
+ *
+ *     CLIENT LIST, KILL, UNBLOCK, PAUSE, UNPAUSE ─► here ─► at the others ─► one reply (`client-questions.ts`)
+ *     INFO and logs, TRACKING … REDIRECT, EXEC   ─► fetch the needed state from the others ─► here
+ *
+ * The client's later commands wait meanwhile. `own-clients.ts` is the receiving side of these requests.
+ */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { Failure, isList, OK, type Reply } from '../../../common/reply.ts';
+import { isWord } from '../../resp/parse/word.ts';
+import type { Machines, Outcome } from '../../mesh/machines.ts';
+import { Receipt } from '../../mesh/receipt.ts';
+import { reportNeededBy, resetQuestionOf } from '../info/reporting-commands.ts';
+import type { Client, DispatcherConnection, Finish } from '../session/role.ts';
+import { redirectIn } from '../tracking/tracking-options.ts';
+import type { Queued } from '../transactions/transaction.ts';
+import {
+  CHANGE_WAIT_MS,
+  isFinal,
+  LIST_WAIT_MS,
+  rewritten,
+  type Spread,
+  spreadOf,
+  unanswered,
+} from './client-questions.ts';
+import { type OwnClientsDeps, OwnClients, wordsOf } from './own-clients.ts';
+import { suspend, suspendUntilReply } from '../../resp/suspension/suspended-command.ts';
+
+/**
+ * The maximum number of cross-machine CLIENT commands in a transaction; more abort it. Each queries every machine, and
+ * all answers are kept until the transaction has run.
+ */
+const IN_TRANSACTION_MAX = 64;
+
+const NOBODY: Outcome = { answers: [], silent: [] };
+
+/** Decoding a queued command's arguments is costly, so that is done only for CLIENT. */
+const spreadIn = (command: Queued): Spread | undefined =>
+  command.spec.name === 'client' ? spreadOf(command.args) : undefined;
+
+const isSpread = (command: Queued): boolean => spreadIn(command) !== undefined;
+
+const isSubcommand = ({ args }: Queued, name: string): boolean => isWord(args[1] ?? EMPTY, name);
+
+const isTracking = (command: Queued): boolean =>
+  command.spec.name === 'client' && isSubcommand(command, 'tracking');
+
+export class OtherClients {
+  readonly own: OwnClients;
+  readonly #machines: Machines;
+  readonly #dispatcher: OwnClientsDeps;
+  /** Clients for whose next command the other machines have already been asked, with the error if that failed. */
+  readonly #prepared = new WeakMap<DispatcherConnection, Failure | undefined>();
+  /** The other machines' answers for a queued command, fetched before its transaction runs. */
+  readonly #foreseen = new WeakMap<Queued, Outcome>();
+
+  constructor(dispatcher: OwnClientsDeps) {
+    this.#dispatcher = dispatcher;
+    this.#machines = dispatcher.pubsub.machines;
+    this.own = new OwnClients(dispatcher);
+  }
+
+  /** Returns true if the other machines must be asked first. The client is then held back, or its command refused. */
+  holds(client: Client, command: Queued): boolean {
+    const { connection, transaction } = client;
+    const { name } = command.spec;
+    if (name !== 'exec' && (name !== 'client' || transaction.isOpen)) return false;
+    const refusal = this.#prepared.get(connection);
+    if (refusal !== undefined) connection.reply(refusal);
+    if (this.#prepared.delete(connection)) return refusal !== undefined;
+    return name === 'exec' ? this.#foresee(client) : this.#findTarget(connection, command);
+  }
+
+  /** Answers the command and returns true if it concerns the other machines. `here` runs it at this machine. */
+  takes(connection: DispatcherConnection, command: Queued, here: () => Reply): boolean {
+    const needed = reportNeededBy(command);
+    if (needed !== undefined) {
+      const ticket = suspendUntilReply(connection, connection.defer());
+      this.own.reports.refresh(needed === 'details', () => {
+        const reply = here();
+        this.#spreadReset(command, () => ticket.answer(reply));
+      });
+      return true;
+    }
+    const spread = spreadIn(command);
+    if (spread === undefined) return false;
+    const own = here();
+    if (isFinal(spread, own)) connection.reply(own);
+    else {
+      const ticket = suspendUntilReply(connection, connection.defer());
+      this.#ask(command, spread, (outcome) => ticket.answer(spread.merged(own, outcome)));
+    }
+    return true;
+  }
+
+  /** Waits for the other machines to rewrite their files, after CONFIG REWRITE has written this machine's. */
+  awaitRewrite(answer: (reply: Reply) => void): void {
+    const question = { ...rewritten, words: wordsOf('rewritten') };
+    this.#machines.ask(question, (outcome) => answer(rewritten.merged(OK, outcome)));
+  }
+
+  /**
+   * Wraps `finish`, which builds the reply to EXEC, so that the transaction's CLIENT commands and resets of statistics
+   * are also broadcast. Call this before EXEC is answered or deferred.
+   *
+   * The reply is withheld until the other servers have answered, but can no longer be turned into an error. So if a
+   * server does not answer, the connection is closed, which tells the client that the outcome is unknown.
+   */
+  finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish {
+    if (!all.some((one) => isSpread(one) || resetQuestionOf(one) !== undefined)) return finish;
+    const release = connection.withhold(0);
+    return (theirs) => {
+      const reply = finish(theirs);
+      const receipt = new Receipt();
+      const whole = isList(reply) ? all.map((one, at) => this.#complete(one, reply[at], receipt)) : reply;
+      receipt.whenDone(() => (receipt.count > 0 ? connection.destroy() : release()));
+      return whole;
+    };
+  }
+
+  /**
+   * Runs a transaction's command on the other servers, and returns its merged reply. `receipt` counts the servers that
+   * did not answer.
+   */
+  #complete(command: Queued, own: Reply, receipt: Receipt): Reply {
+    const spread = spreadIn(command);
+    if (spread === undefined) {
+      receipt.expect();
+      this.#spreadReset(command, () => receipt.settle(0));
+    }
+    if (spread === undefined || isFinal(spread, own)) return own;
+    const foreseen = this.#foreseen.get(command) ?? NOBODY;
+    if (isSubcommand(command, 'list')) return spread.merged(own, foreseen);
+    receipt.expect();
+    this.#ask(command, spread, ({ silent }) => receipt.settle(silent.length));
+    return isSubcommand(command, 'unblock') ? Number(foreseen.answers.includes(1)) : own;
+  }
+
+  #ask({ args }: Queued, spread: Spread, then: (outcome: Outcome) => void): void {
+    this.#machines.ask({ ...spread, words: this.own.questionOf(args) }, then);
+  }
+
+  /** Broadcasts a reset of statistics. A timeout is ignored: a slow server still resets when the request arrives. */
+  #spreadReset(command: Queued, then: () => void): void {
+    const words = resetQuestionOf(command);
+    if (words === undefined) then();
+    else this.#machines.ask({ words, waitMs: LIST_WAIT_MS }, then);
+  }
+
+  #foresee({ connection, transaction }: Client): boolean {
+    const { queued } = transaction;
+    const spread = queued.filter((command) => isSpread(command) || isTracking(command));
+    const needed = queued.map(reportNeededBy);
+    const hasInfo = needed.some((one) => one !== undefined);
+    if (spread.length > IN_TRANSACTION_MAX) transaction.spoil();
+    if (spread.length > IN_TRANSACTION_MAX || (spread.length === 0 && !hasInfo)) return false;
+    const receipt = new Receipt();
+    const settle = (): void => receipt.settle(0);
+    for (const command of spread) {
+      receipt.expect();
+      this.#lookAhead(command, (outcome) => {
+        this.#foreseen.set(command, outcome);
+        settle();
+      });
+    }
+    if (hasInfo) receipt.expect();
+    if (hasInfo) this.own.reports.refresh(needed.includes('details'), settle);
+    return this.#awaits(connection, receipt, () => undefined);
+  }
+
+  /**
+   * Fetches what a queued command needs from the other machines. Changes nothing, since the transaction may not run.
+   */
+  #lookAhead(command: Queued, then: (outcome: Outcome) => void): void {
+    const { args } = command;
+    if (isSubcommand(command, 'list'))
+      return this.#machines.ask({ words: this.own.questionOf(args), waitMs: LIST_WAIT_MS }, then);
+    if (!isSubcommand(command, 'unblock')) return this.#askForTarget(command, then);
+    this.#machines.ask({ words: [...wordsOf('is-blocked'), args[2] ?? EMPTY], waitMs: LIST_WAIT_MS }, then);
+  }
+
+  #findTarget(connection: DispatcherConnection, command: Queued): boolean {
+    const receipt = new Receipt();
+    let refusal: Failure | undefined;
+    receipt.expect();
+    this.#askForTarget(command, ({ silent }) => {
+      if (silent.length > 0) refusal = new Failure(`ERR that client was not found: ${unanswered(silent)}`);
+      receipt.settle(0);
+    });
+    return this.#awaits(connection, receipt, () => refusal);
+  }
+
+  /** Finds the machine of the client to which `CLIENT TRACKING` redirects. */
+  #askForTarget(command: Queued, then: (outcome: Outcome) => void): void {
+    const id = isSubcommand(command, 'tracking') ? redirectIn(command.args.slice(3)) : undefined;
+    const { redirects } = this.own;
+    if (id === undefined || (this.#dispatcher.sessionOf(id) ?? redirects.targetOf(id)) !== undefined)
+      return then(NOBODY);
+    const isFound = (answer: Reply): boolean => answer === 1;
+    const onAnswer = (answer: Reply, machine: string): void => {
+      if (isFound(answer)) redirects.found(id, machine);
+    };
+    const question = { words: wordsOf('target', `${id}`), waitMs: CHANGE_WAIT_MS };
+    this.#machines.ask({ ...question, isConclusive: isFound, onAnswer }, then);
+  }
+
+  /** Suspends the command, and returns true, unless the other machines have replied already. */
+  #awaits(connection: DispatcherConnection, receipt: Receipt, refusalOf: () => Failure | undefined): boolean {
+    if (receipt.isDone) return false;
+    const command = suspend(connection);
+    receipt.whenDone(() => {
+      this.#prepared.set(connection, refusalOf());
+      command.resume();
+    });
+    return true;
+  }
+}

@@ -1,0 +1,160 @@
+/**
+ * Commands such as CLIENT LIST and INFO cover the whole cluster, so the server that runs them sends subrequests
+ * ("questions") to the other servers (`other-clients.ts`). This file answers them for this server. They arrive only
+ * over server-to-server connections, and the sender has already checked the calling client's ACL.
+ *
+ * | question | answer |
+ * | --- | --- |
+ * | `client version subcommand …` | the reply of CLIENT. `version` is the sender's pause version (see below) |
+ * | `counts sections`, `counts details` | statistics (`info/other-reports.ts`), sent after any new log entries |
+ * | `reset-counts`, `reset-spikes event …` | OK, after CONFIG RESETSTAT or LATENCY RESET here |
+ * | `rewritten` | OK or an error, once this machine has written its `redis.conf` |
+ * | `trace name` | the lines for MONITOR of a script that has run here (`script-traces.ts`), or 0 |
+ * | `is-blocked id` | 1 or 0 |
+ * | `target id` | 1 if the client is here. It is then sent invalidations (`tracking/redirects.ts`) |
+ *
+ * Servers also send each other their CLIENT PAUSE state whenever they connect. Every PAUSE and UNPAUSE increments a
+ * version, so that a server that missed an UNPAUSE cannot reinstate the pause.
+ */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { textOf } from '../../resp/errors.ts';
+import { isWord } from '../../resp/parse/word.ts';
+import type { Subscribers } from '../pubsub/subscribers.ts';
+import { type Item, itemOf, numberIn } from '../../mesh/frames.ts';
+import { type Participant, slaveIn } from '../../mesh/machines.ts';
+import type { PubSub } from '../pubsub/pubsub.ts';
+import { replyOfRewrite } from '../../settings/rewrites.ts';
+import { answerWith, OtherReports } from '../info/other-reports.ts';
+import { SharedLogs } from '../info/shared-logs.ts';
+import { ownReport, resetCounts } from '../info/whole-info.ts';
+import type { SessionDeps } from '../session/session.ts';
+import { Redirects } from '../tracking/redirects.ts';
+import { aboutOthers } from './client-commands.ts';
+
+/** What this file needs from `dispatcher.ts`. */
+export interface OwnClientsDeps extends SessionDeps {
+  readonly pubsub: PubSub;
+  readonly subscribers: Subscribers;
+}
+
+const unknownQuestion = new Failure('ERR another machine does not support this: upgrade it first');
+
+export const wordsOf = (...words: readonly string[]): readonly Buffer[] =>
+  words.map((word) => Buffer.from(word));
+
+const isAboutPause = (word: Buffer = EMPTY): boolean => isWord(word, 'pause') || isWord(word, 'unpause');
+
+export class OwnClients implements Participant {
+  readonly redirects: Redirects;
+  readonly #dispatcher: OwnClientsDeps;
+  readonly reports: OtherReports;
+  readonly #logs: SharedLogs;
+  #pauseVersion = 0;
+
+  constructor(dispatcher: OwnClientsDeps) {
+    this.#dispatcher = dispatcher;
+    this.redirects = new Redirects(dispatcher.pubsub.machines, dispatcher.tracking);
+    this.reports = new OtherReports(dispatcher.pubsub.machines);
+    this.#logs = sharedLogsOf(dispatcher);
+    dispatcher.tracking.followers.remoteTargetOf = (id) => this.redirects.targetOf(id);
+    dispatcher.subscribers.monitors.isShared = true;
+    dispatcher.pubsub.machines.join(this);
+  }
+
+  /** Builds the request that forwards a CLIENT command to the other servers, after it has run here. */
+  questionOf([, ...words]: readonly Buffer[]): readonly Buffer[] {
+    if (isAboutPause(words[0])) this.#pauseVersion += 1;
+    return [...wordsOf('client', `${this.#pauseVersion}`), ...words];
+  }
+
+  allShared(): readonly Item[] {
+    const { leftMs, isForAll } = this.#dispatcher.pause.state;
+    const pause = itemOf('pause', `${this.#pauseVersion}`, `${leftMs} ${isForAll ? 'all' : 'write'}`);
+    return [pause, this.#dispatcher.subscribers.monitors.item, ...this.#logs.items];
+  }
+
+  answer(words: readonly Buffer[], machine: string, then: (answer: Reply) => void): void {
+    if (!isWord(words[0] ?? EMPTY, 'rewritten')) return then(this.#answerTo(words, machine));
+    const { settings, pubsub } = this.#dispatcher;
+    settings.rewrites.follow((failure) =>
+      then(replyOfRewrite(failure && `at ${slaveIn(pubsub.name ?? '')}: ${failure}`)),
+    );
+  }
+
+  #answerTo([kind = EMPTY, ...words]: readonly Buffer[], machine: string): Reply {
+    if (isWord(kind, 'client')) return this.#run(words);
+    const told = this.#aboutMachine(kind, words);
+    if (told !== undefined) return told;
+    const session = this.#dispatcher.sessionOf(Number(words[0]?.toString('latin1')));
+    if (isWord(kind, 'is-blocked'))
+      return Number(session !== undefined && this.#dispatcher.blocked.isWaiting(session));
+    if (!isWord(kind, 'target')) return unknownQuestion;
+    if (session !== undefined) this.redirects.named(session, machine);
+    return Number(session !== undefined);
+  }
+
+  /** Answers a request about the server as a whole. Returns undefined for a request about a single client. */
+  #aboutMachine(kind: Buffer, words: readonly Buffer[]): Reply {
+    const dispatcher = this.#dispatcher;
+    switch (textOf(kind)) {
+      case 'counts':
+        this.#logs.flush();
+        return answerWith(ownReport(dispatcher, isWord(words[0] ?? EMPTY, 'details')));
+      case 'trace':
+        return dispatcher.subscribers.monitors.traceNamed(textOf(words[0]));
+      case 'reset-counts':
+        resetCounts(dispatcher);
+        return OK;
+      case 'reset-spikes':
+        dispatcher.latencyMonitor.reset(words.map(textOf));
+        return OK;
+      default:
+        return undefined;
+    }
+  }
+
+  heard(item: Item, machine: string): void {
+    if (item.kind === 'log') return this.#logs.heard(item);
+    if (item.kind === 'pause') return this.#onPause(item);
+    this.#dispatcher.subscribers.monitors.heard(item, machine);
+    this.redirects.heard(item);
+  }
+
+  lost(machine: string): void {
+    this.reports.lost(machine);
+    this.#dispatcher.subscribers.monitors.lost(machine);
+    this.redirects.lost(machine);
+  }
+
+  /** Runs another machine's CLIENT command. `args` has the pause version in place of the command's name. */
+  #run(args: readonly Buffer[]): Reply {
+    const [version = EMPTY, word] = args;
+    if (isAboutPause(word)) this.#pauseVersion = Math.max(this.#pauseVersion, numberIn(version) ?? 0);
+    return aboutOthers(args, this.#dispatcher) ?? unknownQuestion;
+  }
+
+  #onPause({ name, value }: Item): void {
+    const version = numberIn(name) ?? 0;
+    if (version <= this.#pauseVersion) return;
+    this.#pauseVersion = version;
+    const [leftMs, mode] = value.toString('latin1').split(' ');
+    this.#dispatcher.pause.adopt({ leftMs: Number(leftMs), isForAll: mode === 'all' });
+  }
+}
+
+function sharedLogsOf({ slowLog, figures, accounts, settings, pubsub }: OwnClientsDeps): SharedLogs {
+  const logs = {
+    slow: { log: slowLog.log, entriesMax: () => settings.tuning.slowLog.entriesMax },
+    'large-request': {
+      log: figures.largeRequests.log,
+      entriesMax: () => settings.tuning.clients.largeRequests.entriesMax,
+    },
+    'large-reply': {
+      log: figures.largeReplies.log,
+      entriesMax: () => settings.tuning.clients.largeReplies.entriesMax,
+    },
+    acl: { log: accounts.log.log, entriesMax: () => accounts.log.entriesMax },
+  };
+  return new SharedLogs(logs, pubsub.name ?? '', pubsub.machines);
+}

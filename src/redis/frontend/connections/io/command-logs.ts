@@ -1,0 +1,84 @@
+/** Reports the times and sizes of one connection's commands, for INFO, SLOWLOG and COMMANDLOG. */
+import { type Reply, replyIn } from '../../../../common/reply.ts';
+import { firstRequestIn, type WireRequest } from '../../../resp/request.ts';
+import type { ConnectionDeps } from './connection-deps.ts';
+import type { Input } from '../../../../common/wire/in-place.ts';
+import { MICROS, micros } from './shared.ts';
+import type { Limited } from '../../../resp/client-limits.ts';
+import type { Holder } from '../holdings.ts';
+import type { CommandFigures } from '../../info/command-figures.ts';
+import type { User } from '../../../keyspace/rights.ts';
+
+type Logged = Holder &
+  Limited &
+  Parameters<NonNullable<CommandFigures['onError']>>[0] &
+  Parameters<CommandFigures['noteSizes']>[0]['client'] & {
+    readonly protocol: 2 | 3;
+    readonly user: User | undefined;
+    readonly figures: CommandFigures | undefined;
+  };
+
+/**
+ * Fast-path ("in place") commands are timed as a group, which may take this long. A slow log threshold below this
+ * requires timing each command.
+ */
+const TOGETHER_MS = 1;
+
+/** The maximum size of a fast-path command, and of its reply. */
+const IN_PLACE_BYTES_MAX = 8_192;
+
+/** The arguments of a placeholder request, which only holds back later answers. */
+export const NO_WORDS: readonly Buffer[] = [];
+
+export class CommandLogs<Client extends Logged> {
+  readonly #client: Client;
+  readonly #deps: ConnectionDeps<Client>;
+
+  constructor(client: Client, deps: ConnectionDeps<Client>) {
+    this.#client = client;
+    this.#deps = deps;
+  }
+
+  /** Whether a log threshold is so low that the fast path must be skipped, so that each command is measured. */
+  get needsEachCommand(): boolean {
+    const { slowMs, largeRequests, largeReplies } = this.#deps.guard.limits;
+    return slowMs < TOGETHER_MS || Math.min(largeRequests.bytes, largeReplies.bytes) < IN_PLACE_BYTES_MAX;
+  }
+
+  noteTime(command: WireRequest, tookMs: number, reply: Reply, raw: Buffer | undefined): void {
+    const client = this.#client;
+    const { user, figures } = client;
+    const args = command.realArgs ?? command.args;
+    // Unknown commands are not counted before login, or anybody could fill the statistics with made-up names.
+    if (user === undefined && figures?.knows(args) === false) return;
+    const error = figures?.note(args, tookMs, replyIn(client.protocol, reply), raw);
+    if (error !== undefined) figures?.onError?.(client, args, error);
+    if (tookMs >= this.#deps.guard.limits.slowMs) this.#deps.handler.slow?.(client, args, tookMs);
+  }
+
+  /** Records a command whose answer was deferred. Returns how many milliseconds it took. */
+  noteDeferred(command: WireRequest, reply: Reply, raw: Buffer | undefined): number {
+    const tookMs = ((micros(performance.now()) - command.takenAt) & MICROS) / 1_000;
+    this.#deps.latencies?.note(tookMs);
+    this.noteTime(command, tookMs, reply, raw);
+    return tookMs;
+  }
+
+  /**
+   * Records a group of fast-path commands that begins at offset `start`. A slow group is logged as its first command.
+   */
+  noteTogether({ bytes, at }: Input, start: number, tookMs: number): void {
+    if (tookMs < this.#deps.guard.limits.slowMs) return;
+    const request = firstRequestIn(bytes.subarray(start, at), this.#deps.limits.request);
+    if (request !== undefined) this.#deps.handler.slow?.(this.#client, request.args, tookMs);
+  }
+
+  noteSizes(command: WireRequest, replyBytes: number): void {
+    const { limits } = this.#deps.guard;
+    if (command.size <= limits.largeRequests.bytes && replyBytes <= limits.largeReplies.bytes) return;
+    const client = this.#client;
+    if (command.args === NO_WORDS || client.user === undefined) return;
+    const logged = { args: command.realArgs ?? command.args, client, nowMs: Date.now() };
+    client.figures?.noteSizes(logged, { requestBytes: command.size, replyBytes }, limits);
+  }
+}

@@ -1,0 +1,485 @@
+/**
+ * The TCP server for clients, in slaves and in the gateway. It accepts connections, limits their number, and closes
+ * them.
+ *
+ * `connection.ts` reads and answers a single connection. The handler runs the commands.
+ *
+ * Invariants
+ *   1. There are at most `connectionsMax` connections. A client that `places.ts` does not admit gets an error and is
+ *      disconnected, unless a client that has not logged in can be evicted instead. `maxclients` further limits the
+ *      clients, but not other servers (`surplus.ts`).
+ *   2. `handler.closed` is called once for each `handler.opened`, also when the server closes.
+ */
+import { type Address, hostIn, isLocal, isLoopback } from '../../../../common/address.ts';
+import { Deque } from '../../../../common/util/deque.ts';
+import { EMPTY } from '../../../../common/util/empty.ts';
+import type { Log } from '../../../../common/io/log.ts';
+import { scaledToMemory, shareOfMemory } from '../../../../common/memory/limits.ts';
+import { SeldomLine } from '../../../../common/io/seldom-line.ts';
+import type { ClientSocket, Door, PlainSocket, Sockets } from '../../../../common/io/sockets/socket.ts';
+import { openUnixDoor, type UnixPlace } from '../../../../common/io/sockets/unix-door.ts';
+import { Throttle } from '../../../../common/io/throttle/throttle.ts';
+import { clientsMaxOf, FILES_ENOUGH, filesMax } from './open-files.ts';
+import { socketsOf } from '../../../../common/io/sockets/sockets.ts';
+import { Surplus, tooManyClients } from './surplus.ts';
+import { type Encryption, noEncryption, TlsOrPlain } from './tls-or-plain.ts';
+import { isWord } from '../../../resp/parse/word.ts';
+import { CLIENTS_MAX, payloadBytesOf, VALUE_BYTES_MAX, wholeBytesMax } from '../../../../common/limits.ts';
+import type { ClientLimits, Dismissals } from '../../../resp/client-limits.ts';
+import { ClientGuard } from './client-guard.ts';
+import type { Latencies } from '../../../../common/latencies.ts';
+import { SERVER } from '../../../acl/user.ts';
+import { Holdings, type HoldingLimits } from '../holdings.ts';
+import { IdleClients } from '../idle-clients.ts';
+import { hasPlace, type Places } from '../places.ts';
+import { type Request, requestLimits } from '../../../resp/request.ts';
+import { encodeReply, SegmentPool } from '../../../resp/writer.ts';
+import { RespConnection, type RespHandler } from './connection.ts';
+import { LargeCommands } from './large-commands.ts';
+import { InFlight, type ConnectionLimits, type Traffic, TickEnd } from './shared.ts';
+import type { ConnectionDeps } from './connection-deps.ts';
+import { HANDSHAKE_MS_MAX } from '../../../../common/io/cluster-secret.ts';
+
+export type { Ticket } from '../../../resp/answer-queue.ts';
+export type { Request } from '../../../resp/request.ts';
+export { RespConnection, type RespHandler } from './connection.ts';
+
+export interface RespLimits extends ConnectionLimits, HoldingLimits {
+  readonly connectionsMax: number;
+}
+
+const MiB = 1024 * 1024;
+
+/**
+ * The default limits. Together they bound the memory that clients can tie up: 2.1 GiB on a server with at least 4 GiB.
+ * Each limit may be exceeded by one event-loop turn's input, and the limit on unread answers by 1/16.
+ */
+export const respLimits: RespLimits = {
+  connectionsMax: CLIENTS_MAX,
+  commandsMax: 1_000,
+  requestBytesMax: 4 * MiB,
+  processRequestBytesMax: 64 * MiB,
+  // Room for three maximum-size transactions. With less memory, the transaction limit shrinks as well.
+  processGatheredBytesMax: 1_024 * MiB,
+  // Room for the replies to a client that sends a whole pipeline before it reads: 64 reads and 64 writes of the largest
+  // values.
+  processUnreadBytesMax: 1_024 * MiB,
+  outputPauseBytes: MiB,
+  pushedBytesMax: 64 * MiB,
+  slowMs: Infinity,
+  largeBytesMax: VALUE_BYTES_MAX,
+  request: requestLimits,
+};
+
+/** Size limits scaled to this server's memory, so that an oversized value is refused as soon as its length is read. */
+const limitsForMemory = (): Partial<RespLimits> => ({
+  processRequestBytesMax: scaledToMemory(respLimits.processRequestBytesMax),
+  processGatheredBytesMax: shareOfMemory(),
+  processUnreadBytesMax: shareOfMemory(),
+  largeBytesMax: scaledToMemory(VALUE_BYTES_MAX),
+  request: {
+    ...requestLimits,
+    argumentBytesMax: scaledToMemory(VALUE_BYTES_MAX),
+    payloadBytesMax: payloadBytesOf(wholeBytesMax()),
+    // A command must get its error before it outgrows the share of all unfinished commands.
+    commandBytesMax: Math.min(requestLimits.commandBytesMax, (3 * shareOfMemory()) / 4),
+    isRefusable: true,
+  },
+  serverRequest: requestLimits,
+});
+
+/** How many connections the system may hold before we accept them, as in Redis. */
+const BACKLOG = 511;
+
+/** The idle time before TCP keepalive probes begin. As in Redis, a dead peer is detected within twice this time. */
+const KEEP_ALIVE_MS = 300_000;
+
+/** The longest keep-alive time that Linux accepts. */
+const KEEP_ALIVE_MS_MAX = 32_767_000;
+
+/**
+ * The number of file descriptors kept in reserve: a client that gets one of them is turned away. So the server can
+ * still open its own files, and can still send the client an error, which needs a descriptor.
+ */
+const LAST_FILES = 16;
+
+const fewerClients = (files: number): string =>
+  `there is room for ${clientsMaxOf(files)} clients instead of ${CLIENTS_MAX}, because this process may only have ${files} files open. Allow ${FILES_ENOUGH}: with ulimit -n, LimitNOFILE= in a unit of systemd, or --ulimit nofile= of Docker`;
+
+/** How long a rejected client gets to read its error, and how many rejected clients may be connected at once. */
+const REFUSED_MS = 1_000;
+const REFUSED_MAX = 16;
+
+const tooMany = encodeReply(tooManyClients, 2);
+
+/** Extra connections beyond `maxclients`, for other servers and for connections that may turn out to be a server's. */
+const SURPLUS_MAX = 256;
+
+const IDLE_LOOK_MS = 500;
+
+export interface RespServer {
+  readonly port: number;
+  readonly sockets: Sockets['kind'];
+  readonly connections: ReadonlyMap<number, RespConnection>;
+  readonly connectionsMax: number;
+  /** Whether the server listens at an address other than loopback. */
+  readonly isExposed: boolean;
+  /** How many clients were accepted since the start, and how many were turned away because there were too many. */
+  readonly accepted: number;
+  readonly rejected: number;
+  /** Bytes of all clients since the start: commands that have arrived, and answers that were sent. */
+  readonly traffic: Readonly<Traffic>;
+  /**
+   * Listens on another port (0: chosen by the system), for clients that only read. The limits apply to both ports
+   * together. Resolves with the port.
+   */
+  listenForReads(port: number): Promise<number>;
+  /** Listens for clients at one more address. `isTlsRequired` demands TLS there, even if the first address does not. */
+  listenAt(address: Address, isTlsRequired?: boolean): Promise<void>;
+  listenAtPath(place: UnixPlace): Promise<void>;
+  /**
+   * Sets Redis' `maxclients`; connected clients stay. Returns the effective limit, which the open-file limit may lower.
+   */
+  limitClients(max: number): number;
+  /** Redis' `proto-max-bulk-len`. */
+  limitBulks(bytesMax: number): void;
+  /** Redis' `timeout`; 0: never. */
+  closeIdleAfter(ms: number): void;
+  /** Redis' `tcp-keepalive`, for clients that connect from now on; 0: never. */
+  keepAliveAfter(ms: number): void;
+  follow(limits: ClientLimits): void;
+  readonly dismissals: Readonly<Dismissals>;
+  /** Accepts no more clients, writes the answers that are known, and closes every connection. */
+  close(): Promise<void>;
+}
+
+export interface RespServerOptions {
+  readonly host: string;
+  /** 0: the system chooses a port. */
+  readonly port: number;
+  readonly handler: RespHandler;
+  readonly limits?: Partial<RespLimits> | undefined;
+  /** Notes how long commands took that were not answered at once. */
+  readonly latencies?: Latencies;
+  /** The socket implementation. `net` is Node's own; `auto`, the default, picks the fastest that works here. */
+  readonly sockets?: 'auto' | 'net' | undefined;
+  /** Logs why clients are cut off. */
+  readonly log?: Pick<Log, 'warn'> | undefined;
+  /** Gives the id of the next client. By default, ids count up from 1. */
+  readonly nextId?: (() => number) | undefined;
+  /** Without this, all connections are plain text. */
+  readonly encryption?: Encryption | undefined;
+}
+
+/** Starts listening. Rejects if it cannot, for instance because the port is taken. */
+export async function serveResp(options: RespServerOptions): Promise<RespServer> {
+  const { host, port, limits, sockets: given = 'auto', encryption, log } = options;
+  const files = filesMax();
+  const clients = new Clients(
+    { ...respLimits, ...limitsForMemory(), connectionsMax: clientsMaxOf(files), ...limits },
+    options,
+  );
+  const sockets = await socketsOf(given);
+  const manner = {
+    backlog: BACKLOG,
+    keepAliveMs: KEEP_ALIVE_MS,
+    onRefused: (why: string) => clients.onRefused(why),
+  };
+  const acceptor = (tls: Encryption | undefined, isForReads: boolean) => (socket: PlainSocket) => {
+    const one = tls === undefined ? socket : new TlsOrPlain(socket, tls);
+    const entrance = { isForReads, isEncrypted: tls?.isRequired === true };
+    if ((socket.file ?? 0) >= files - LAST_FILES) clients.turnAway(one, entrance, 'EMFILE');
+    else clients.accept(one, entrance);
+  };
+  const open = (address: Address, isForReads: boolean, tls = encryption): Promise<Door> =>
+    sockets.listen({ ...address, ...manner }, acceptor(tls, isForReads));
+  const first = await open({ host, port }, false);
+  if (clients.max === clientsMaxOf(files) && clients.max < CLIENTS_MAX) log?.warn(fewerClients(files));
+  const doors = [first];
+  const hosts = [host];
+  return {
+    port: first.port,
+    sockets: sockets.kind,
+    connections: clients.connections,
+    get connectionsMax() {
+      return clients.max;
+    },
+    get isExposed() {
+      return !hosts.every(isLoopback);
+    },
+    traffic: clients.traffic,
+    get accepted() {
+      return clients.accepted;
+    },
+    get rejected() {
+      return clients.rejected;
+    },
+    listenForReads: async (readPort) => {
+      const door = await open({ host, port: readPort }, true);
+      doors.push(door);
+      return door.port;
+    },
+    listenAt: async (address, isTlsRequired = false) => {
+      doors.push(await open(address, false, isTlsRequired ? encryption && required(encryption) : encryption));
+      hosts.push(address.host);
+    },
+    listenAtPath: async (place) => {
+      doors.push(await openUnixDoor(sockets, { ...place, ...manner }, acceptor(noEncryption, false)));
+    },
+    limitClients: (max) => clients.limit(max, files),
+    limitBulks: (bytesMax) => clients.limitBulks(bytesMax),
+    closeIdleAfter: (ms) => clients.closeIdleAfter(ms),
+    keepAliveAfter: (ms) => {
+      manner.keepAliveMs = Math.min(ms, KEEP_ALIVE_MS_MAX);
+      for (const door of doors) door.keepAliveAfter(manner.keepAliveMs);
+    },
+    follow: (wanted) => clients.guard.follow(wanted),
+    dismissals: clients.guard.dismissals,
+    close: async () => {
+      // The list is emptied, since later settings must not be applied to a closed listener.
+      for (const door of doors.splice(0)) door.close();
+      await clients.close();
+    },
+  };
+}
+
+const required = (encryption: Encryption): Encryption => ({
+  isRequired: true,
+  begin: (connection, agreed) => encryption.begin(connection, agreed),
+});
+
+/** The properties of the port at which a client arrived. */
+interface Entrance {
+  readonly isForReads: boolean;
+  /** Whether clients must use TLS. */
+  readonly isEncrypted: boolean;
+}
+
+class Clients {
+  readonly connections = new Map<number, RespConnection>();
+  readonly guard: ClientGuard<RespConnection>;
+  #connectionsMax: number;
+  /** `maxclients`. If undefined, only the total of connections is limited, whether of clients or servers. */
+  #clientsMax: number | undefined;
+  readonly #surplus = new Map<RespConnection, Surplus>();
+  readonly #openedAt = new WeakMap<RespConnection, number>();
+  #idleLook: NodeJS.Timeout | undefined;
+  /** Whether servers must authenticate with the cluster's secret. */
+  readonly #hasSecret: boolean;
+  readonly #deps: ConnectionDeps<RespConnection>;
+  readonly #cuts: SeldomLine | undefined;
+  readonly #refusals: SeldomLine | undefined;
+  /** The last clients that were turned away. */
+  readonly #refused = new Deque<ClientSocket>();
+  /** How many clients each host has. */
+  readonly #taken = new Map<string, number>();
+  readonly #nextId: () => number;
+  accepted = 0;
+  rejected = 0;
+  readonly traffic: Traffic = { read: 0, written: 0 };
+  #emptied: () => void = () => undefined;
+
+  constructor(limits: RespLimits, { handler, latencies, encryption, log, nextId }: RespServerOptions) {
+    this.#nextId = nextId ?? (() => this.accepted);
+    const turn = new TickEnd();
+    const cut = (connection: RespConnection, why: string): void => this.#cut(connection, why);
+    this.#cuts = log && new SeldomLine(log);
+    this.#refusals = log && new SeldomLine(log);
+    this.#hasSecret = encryption !== undefined;
+    this.#connectionsMax = limits.connectionsMax;
+    const all = { [Symbol.iterator]: () => this.connections.values() };
+    this.guard = new ClientGuard(limits, all, cut);
+    this.#deps = {
+      limits,
+      guard: this.guard,
+      handler,
+      pool: new SegmentPool(),
+      turn,
+      throttle: new Throttle(),
+      inFlight: new InFlight(limits, turn),
+      large: new LargeCommands(limits.largeBytesMax, turn),
+      latencies,
+      traffic: this.traffic,
+      holdings: new Holdings(limits, all, cut),
+      cut,
+      closed: (connection) => {
+        this.#remove(connection);
+      },
+    };
+  }
+
+  get max(): number {
+    return this.#clientsMax ?? this.#connectionsMax;
+  }
+
+  limit(wanted: number, files: number): number {
+    this.#connectionsMax = clientsMaxOf(files, Math.max(CLIENTS_MAX, wanted + SURPLUS_MAX));
+    this.#clientsMax = Math.min(wanted, this.#connectionsMax);
+    return this.#clientsMax;
+  }
+
+  limitBulks(bulkBytesMax: number): void {
+    const { limits } = this.#deps;
+    limits.request = { ...limits.request, bulkBytesMax };
+  }
+
+  closeIdleAfter(ms: number): void {
+    clearInterval(this.#idleLook);
+    if (ms === 0) return;
+    const idle = new IdleClients<RespConnection>();
+    this.#idleLook = setInterval(() => {
+      for (const connection of idle.among(this.connections.values(), performance.now(), ms))
+        connection.destroy();
+    }, IDLE_LOOK_MS);
+  }
+
+  accept(socket: ClientSocket, entrance: Entrance): void {
+    const host = hostIn(socket.remoteAddress);
+    const places = {
+      max: this.#connectionsMax,
+      taken: this.connections.size,
+      takenByHost: this.#taken.get(host) ?? 0,
+    };
+    if (!this.#hasRoom(isLocal(host, hostIn(socket.localAddress)), places)) {
+      return this.turnAway(socket, entrance);
+    }
+    this.accepted += 1;
+    this.#take(host, 1);
+    if (this.#isFull) this.#expelStranger((one) => this.#isLingering(one));
+    const surplus = this.#isFull ? this.#newSurplus() : undefined;
+    const deps = surplus === undefined ? this.#deps : { ...this.#deps, handler: surplus };
+    const connection = new RespConnection(
+      { id: this.#nextId(), isForReads: entrance.isForReads },
+      socket,
+      deps,
+    );
+    this.connections.set(connection.id, connection);
+    this.#openedAt.set(connection, performance.now());
+    if (surplus !== undefined) this.#surplus.set(connection, surplus);
+    connection.start();
+    deps.handler.opened(connection);
+  }
+
+  /** Whether there are `maxclients` clients. */
+  get #isFull(): boolean {
+    const max = this.#clientsMax ?? Infinity;
+    if (this.connections.size < max) return false;
+    const isClient = (one: RespConnection): boolean => one.user !== SERVER && !this.#surplus.has(one);
+    return [...this.connections.values()].filter(isClient).length >= max;
+  }
+
+  /** Whether the connection has had enough time to log in. A newer connection may be about to authenticate. */
+  #isLingering(connection: RespConnection): boolean {
+    return (
+      !this.#surplus.has(connection) &&
+      performance.now() - (this.#openedAt.get(connection) ?? 0) > HANDSHAKE_MS_MAX
+    );
+  }
+
+  #newSurplus(): Surplus {
+    const isGreeting = (first: Request | undefined): boolean => isWord(first?.args[0] ?? EMPTY, 'piazza');
+    return new Surplus({
+      handler: this.#deps.handler,
+      isServer: (connection, first) => (this.#hasSecret ? connection.isFromServer : isGreeting(first)),
+      onRefused: () => (this.rejected += 1),
+    });
+  }
+
+  /** Tells the client that there are too many clients. `why` is the system error that accepting more would cause. */
+  turnAway(socket: ClientSocket, { isEncrypted }: Entrance, why?: string): void {
+    this.rejected += 1;
+    turnAway(socket, isEncrypted, () => this.#hurry(socket));
+    if (why !== undefined) this.onRefused(why);
+  }
+
+  /**
+   * Tracks a refused client that has been sent its error. Each holds a file descriptor, so the oldest is closed if
+   * there are many.
+   */
+  #hurry(refused: ClientSocket): void {
+    this.#refused.push(refused);
+    if (this.#refused.length > REFUSED_MAX) this.#refused.shift()?.destroy();
+  }
+
+  onRefused(why: string): void {
+    this.#refusals?.warn(
+      why === 'EMFILE' || why === 'ENFILE'
+        ? `a client was turned away, because too many files are open (${why})`
+        : `clients cannot be accepted at the moment (${why})`,
+    );
+  }
+
+  /** Whether there is room for one more client, if need be by closing one that has not logged in. */
+  #hasRoom(isNear: boolean, places: Places): boolean {
+    if (hasPlace(isNear, places)) return true;
+    return hasPlace(isNear, { ...places, taken: places.taken - 1 }) && this.#expelStranger();
+  }
+
+  /** Closes the client that has been here longest without logging in. Returns false if there is none. */
+  #expelStranger(mayGo: (connection: RespConnection) => boolean = () => true): boolean {
+    for (const connection of this.connections.values()) {
+      const isServer = this.#hasSecret && connection.isFromServer;
+      if (connection.user !== undefined || isServer || !mayGo(connection)) continue;
+      connection.destroy();
+      this.#remove(connection);
+      return true;
+    }
+    return false;
+  }
+
+  #remove(connection: RespConnection): void {
+    // An evicted connection has already been removed by the time its socket closes.
+    if (!this.connections.delete(connection.id)) return;
+    this.#take(hostIn(connection.remoteAddress), -1);
+    (this.#surplus.get(connection) ?? this.#deps.handler).closed(connection);
+    this.#surplus.delete(connection);
+    if (this.connections.size === 0) this.#emptied();
+  }
+
+  #take(host: string, places: number): void {
+    const taken = (this.#taken.get(host) ?? 0) + places;
+    if (taken === 0) this.#taken.delete(host);
+    else this.#taken.set(host, taken);
+  }
+
+  /** Resolves when the handler has been told of the end of every connection. */
+  close(): Promise<void> {
+    clearInterval(this.#idleLook);
+    this.guard.close();
+    return new Promise((resolve) => {
+      this.#emptied = resolve;
+      if (this.connections.size === 0) resolve();
+      for (const connection of this.connections.values()) connection.finish();
+    });
+  }
+
+  #cut(connection: RespConnection, why: string): void {
+    const { id, remoteAddress, user, name } = connection;
+    const who = `${user?.name ?? 'not logged in'}${name === '' ? '' : `, ${name}`}`;
+    this.#cuts?.warn(`client ${id} at ${remoteAddress} (${who}) was cut off: ${why}`);
+    connection.destroy();
+  }
+}
+
+/**
+ * Sends the error and closes the connection. A TLS client can read it only after the handshake, so it is told at its
+ * first request.
+ */
+function turnAway(socket: ClientSocket, isEncrypted: boolean, told: () => void): void {
+  const cut = setTimeout(() => socket.destroy(), REFUSED_MS);
+  let isTold = false;
+  const tell = (): void => {
+    if (isTold) return;
+    isTold = true;
+    socket.write([tooMany]);
+    socket.end();
+  };
+  socket.open({
+    received: tell,
+    ended: () => undefined,
+    drained: () => undefined,
+    finished: told,
+    closed: () => clearTimeout(cut),
+  });
+  if (!isEncrypted) tell();
+}

@@ -1,0 +1,102 @@
+/**
+ * A cache of the other servers' statistics (`report.ts`), refreshed before each command that shows them.
+ *
+ * Only one refresh is in flight at a time, and commands that arrive meanwhile share the next refresh. So a burst of
+ * INFO commands puts little load on the other servers. If a server does not answer, its last report is used until it is
+ * declared dead.
+ */
+import { isList, type Reply } from '../../../common/reply.ts';
+import type { Machines } from '../../mesh/machines.ts';
+import type { BlockingKeys } from './blocking-keys.ts';
+import type { InfoSection } from './info.ts';
+import { fieldsOf, type Heard } from './merged-info.ts';
+import { type Details, type Report, reportIn } from './report.ts';
+
+/**
+ * How long to wait for reports. Health checks send INFO, and give up after a second. Only the first command waits for a
+ * machine that hangs.
+ */
+const WAIT_MS = 400;
+
+/** The counters at the start of every answer. Servers of an older version send only these, without the JSON report. */
+const COUNTS = ['connected_clients', 'blocked_clients', 'tracking_clients'];
+
+interface Known extends Heard {
+  readonly blockingKeys: BlockingKeys;
+  readonly details: Details | undefined;
+}
+
+export function answerWith(report: Report): Reply {
+  const clients = new Map(fieldsOf(report.sections, 'Clients'));
+  return [...COUNTS.map((name) => Number(clients.get(name) ?? 0)), Buffer.from(JSON.stringify(report))];
+}
+
+function reportInAnswer(answer: Reply): Report {
+  const parts = isList(answer) ? answer : [];
+  const json = parts[COUNTS.length];
+  const counts = COUNTS.map((name, at) => [name, typeof parts[at] === 'number' ? parts[at] : 0] as const);
+  return (
+    (Buffer.isBuffer(json) ? reportIn(json.toString()) : undefined) ?? { sections: [['Clients', counts]] }
+  );
+}
+
+export class OtherReports {
+  readonly #machines: Machines;
+  readonly #known = new Map<string, Known>();
+  #waiting: (() => void)[] = [];
+  #needsDetails = false;
+  #isAsking = false;
+
+  constructor(machines: Machines) {
+    this.#machines = machines;
+  }
+
+  get all(): readonly Heard[] {
+    return Array.from(this.#known.values(), ({ sections, isFresh, details }) => {
+      const commands: InfoSection = ['Commandstats', details?.commands ?? []];
+      return { sections: [...sections, commands], isFresh };
+    });
+  }
+
+  get blockingKeys(): BlockingKeys {
+    return [...this.#known.values()].flatMap(({ blockingKeys }) => blockingKeys);
+  }
+
+  get details(): readonly Details[] {
+    return [...this.#known.values()].flatMap(({ details }) => details ?? []);
+  }
+
+  /** Fetches fresh reports from the other servers and calls `then`, possibly synchronously. */
+  refresh(needsDetails: boolean, then: () => void): void {
+    this.#waiting.push(then);
+    this.#needsDetails ||= needsDetails;
+    if (!this.#isAsking) this.#ask();
+  }
+
+  lost(machine: string): void {
+    this.#known.delete(machine);
+  }
+
+  #ask(): void {
+    const waiting = this.#waiting;
+    const words = ['counts', this.#needsDetails ? 'details' : 'sections'].map((word) => Buffer.from(word));
+    [this.#waiting, this.#needsDetails, this.#isAsking] = [[], false, true];
+    const answered = new Set<string>();
+    const onAnswer = (answer: Reply, machine: string): void => {
+      const {
+        sections,
+        blockingKeys = [],
+        details = this.#known.get(machine)?.details,
+      } = reportInAnswer(answer);
+      this.#known.set(machine, { sections, blockingKeys, details, isFresh: true });
+      answered.add(machine);
+    };
+    this.#machines.ask({ words, waitMs: WAIT_MS, skipsLate: true, onAnswer }, () => {
+      for (const [machine, known] of this.#known)
+        this.#known.set(machine, { ...known, isFresh: answered.has(machine) });
+      for (const then of waiting) then();
+      this.#isAsking = false;
+      if (this.#waiting.length > 0) this.#ask();
+    });
+  }
+}

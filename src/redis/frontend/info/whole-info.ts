@@ -1,0 +1,49 @@
+/** Builds this machine's report for the other machines, and the INFO for clients that merges the reports of all. */
+import type { SessionDeps } from '../session/session.ts';
+import { blockingKeysOf, withKeysOnce } from './blocking-keys.ts';
+import { latencyFields } from './command-figures.ts';
+import type { InfoSection } from './info.ts';
+import { type LatencyHistogram, mergedHistograms } from './latency-histogram.ts';
+import { fieldsOf, mergedInfo } from './merged-info.ts';
+import type { Details, Report } from './report.ts';
+
+const LONG_SECTIONS: readonly string[] = ['Commandstats', 'Latencystats'];
+
+const bucketsOf = ({ figures }: SessionDeps): Details['histograms'] =>
+  Array.from(figures.histograms, ([command, { buckets }]) => [command, buckets]);
+
+export function ownReport(deps: SessionDeps, hasDetails: boolean): Report {
+  const all = deps.info();
+  const sections = all.filter(([title]) => !LONG_SECTIONS.includes(title));
+  const blockingKeys = blockingKeysOf(deps.blocked);
+  if (!hasDetails) return { sections, blockingKeys };
+  const { spikes } = deps.latencyMonitor;
+  return {
+    sections,
+    blockingKeys,
+    details: { commands: fieldsOf(all, 'Commandstats'), histograms: bucketsOf(deps), spikes },
+  };
+}
+
+export function histogramsOf(deps: SessionDeps): ReadonlyMap<string, LatencyHistogram> {
+  const elsewhere = deps.otherReports?.details.flatMap(({ histograms }) => histograms) ?? [];
+  return elsewhere.length === 0
+    ? deps.figures.histograms
+    : mergedHistograms([...bucketsOf(deps), ...elsewhere]);
+}
+
+export function wholeInfo(deps: SessionDeps): readonly InfoSection[] {
+  const { otherReports, figures } = deps;
+  if (otherReports === undefined) return deps.info();
+  return mergedInfo(deps.info(), otherReports.all).map(([title, fields]) => {
+    if (title === 'Latencystats') return [title, latencyFields(histogramsOf(deps), figures.percentiles)];
+    if (title !== 'Clients') return [title, fields];
+    return [title, withKeysOnce(fields, [...blockingKeysOf(deps.blocked), ...otherReports.blockingKeys])];
+  });
+}
+
+/** CONFIG RESETSTAT, for this machine. */
+export function resetCounts(deps: SessionDeps): void {
+  deps.figures.counts.reset(deps.info());
+  deps.figures.reset();
+}

@@ -1,0 +1,146 @@
+/** Runs the MIGRATE commands of a dispatcher's clients (`migration.ts`). A migration blocks only its own client. */
+import { Failure, type Reply } from '../../../common/reply.ts';
+import type { Clock } from '../../../common/runner.ts';
+import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
+import { inDatabase } from '../../keyspace/database.ts';
+import type { CommandSpec } from '../../commands/registry.ts';
+import { sha1 } from '../../../common/util/sha1.ts';
+import { requestOf } from '../../resp/request.ts';
+import { decodeReply } from '../../resp/scanner.ts';
+import { type Heard, migration, type Question, type Words } from './migration.ts';
+import { type MigrateOptions, migrateOptionsOf } from '../../commands/migrate/options.ts';
+import { keptWords } from '../../resp/kept-words.ts';
+import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
+
+/** A connection to the target of a MIGRATE. */
+export interface Target {
+  /**
+   * Sends commands. `hear` is called once, in a later turn. After a failure the connection is closed, and every further
+   * call fails.
+   */
+  ask(commands: readonly Words[], timeoutMs: number, hear: (heard: Heard) => void): void;
+  close(): void;
+}
+
+export type Dial = (host: string, port: number) => Target;
+
+/** What MIGRATE needs of the process. */
+export interface Migrating {
+  readonly dial: Dial;
+  /** The cluster's id; undefined until the server has joined its cluster. */
+  readonly clusterId: () => string | undefined;
+}
+
+interface MigrationsDeps extends Migrating {
+  readonly clock: Pick<Clock, 'after'>;
+}
+
+/**
+ * How long a connection is kept for the client's next MIGRATE, as in Redis. A new connection per key would exhaust the
+ * ports.
+ */
+const KEPT_MS = 10_000;
+
+interface Link {
+  /** Identifies the target's address and the login. */
+  readonly name: string;
+  readonly target: Target;
+  cancelClosing?: () => void;
+}
+
+type Hear = (heard: Heard) => void;
+
+const linkNameOf = ({ host, port, login }: MigrateOptions): string =>
+  [port, ...[Buffer.from(host), ...login].map((word) => sha1(word))].join(' ');
+
+export class Migrations<C extends { readonly connection: BlockingClient; readonly isServer: boolean }> {
+  readonly #router: Pick<Router<C>, 'ask'>;
+  readonly #deps: MigrationsDeps;
+  /** Each client's connection to a target, if it has one. */
+  readonly #links = new Map<BlockingClient, Link>();
+
+  constructor(router: Pick<Router<C>, 'ask'>, deps: MigrationsDeps) {
+    this.#router = router;
+    this.#deps = deps;
+  }
+
+  /**
+   * Starts a client's MIGRATE. Returns false for any other command. It also does so for a MIGRATE sent by a gateway:
+   * the gateway runs that migration itself, and only asks the keys' owner for one of its steps.
+   */
+  takes(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
+    const isTaken = spec.name === 'migrate' && !client.isServer;
+    if (isTaken) this.#begin(client, spec, args);
+    return isTaken;
+  }
+
+  #begin(client: C, spec: CommandSpec, args: readonly Buffer[]): void {
+    const { connection } = client;
+    const { database } = connection;
+    const options = migrateOptionsOf(keptWords(args));
+    if (options instanceof Failure) return connection.reply(options);
+    const steps = migration(options, { database, clusterId: this.#deps.clusterId() });
+    const ticket = connection.defer();
+    const command = new SuspendedCommand(connection);
+    const ask = (question: Question): void => {
+      if (question.to !== 'owner') return this.#askTarget(connection, options, question, go);
+      const answer = (reply: Reply): void => go({ replies: [reply] });
+      const own = { answer, answerRaw: (raw: Buffer) => answer(decodeReply(raw)) };
+      inDatabase(connection, database, () => this.#router.ask(client, spec, requestOf(question.args), own));
+    };
+    const go = (heard: Heard): void => {
+      if (command.isClosed) return;
+      const next = steps.next(heard);
+      if (next.done !== true) return ask(next.value);
+      ticket.answer(next.value);
+      this.#closeLater(connection);
+      command.resume();
+    };
+    this.#links.get(connection)?.cancelClosing?.();
+    go({ replies: [] });
+    command.suspend();
+  }
+
+  /** Closes the connection to the target of a client that has disconnected. */
+  forget(connection: BlockingClient): void {
+    this.#close(connection);
+  }
+
+  #askTarget(
+    connection: BlockingClient,
+    options: MigrateOptions,
+    { to, commands }: Exclude<Question, { to: 'owner' }>,
+    hear: Hear,
+  ): void {
+    const name = linkNameOf(options);
+    const old = this.#links.get(connection);
+    // Reuse the connection even if it has failed: a new one would not be logged in, or in the right database.
+    const link = old?.name === name ? old : this.#open(connection, name, options);
+    link.target.ask(commands, options.timeoutMs, (heard) => {
+      // The target may have closed a cached connection while it was idle, so retry the handshake on a new one.
+      const wasStale = heard.failure !== undefined && to === 'opening' && link === old;
+      if (!wasStale || this.#links.get(connection) !== link) return hear(heard);
+      this.#open(connection, name, options).target.ask(commands, options.timeoutMs, hear);
+    });
+  }
+
+  #open(connection: BlockingClient, name: string, { host, port }: MigrateOptions): Link {
+    this.#close(connection);
+    const link = { name, target: this.#deps.dial(host, port) };
+    this.#links.set(connection, link);
+    return link;
+  }
+
+  #closeLater(connection: BlockingClient): void {
+    const link = this.#links.get(connection);
+    if (link !== undefined)
+      link.cancelClosing = this.#deps.clock.after(KEPT_MS, () => this.#close(connection));
+  }
+
+  #close(connection: BlockingClient): void {
+    const link = this.#links.get(connection);
+    this.#links.delete(connection);
+    link?.cancelClosing?.();
+    link?.target.close();
+  }
+}

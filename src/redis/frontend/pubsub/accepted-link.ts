@@ -1,0 +1,90 @@
+/**
+ * An incoming connection of the pub/sub mesh (`mesh/mesh.ts`), which another server has opened to our client port.
+ *
+ *     PIAZZA RELAY MESH from to ─► +MESH ─► frames in both directions, none of them answered
+ *
+ * Slaves of the previous release have no mesh: they take this greeting for a plain `PIAZZA RELAY`, and answer `+OK`.
+ *
+ * `to` must be the unique name of this server process. Only other servers know a gateway's name, so a client cannot
+ * pose as a server by sending the greeting, and thereby bypass the gateway's password.
+ */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { Failure, type Reply, Simple } from '../../../common/reply.ts';
+import { textOf } from '../../resp/errors.ts';
+import { isWord } from '../../resp/parse/word.ts';
+import type { Request } from '../../resp/request.ts';
+import { encodeCommand } from '../../resp/writer.ts';
+import { type Frame, frameIn, wordsOfFrame } from '../../mesh/frames.ts';
+import type { Link } from '../../mesh/mesh.ts';
+import type { PubSub } from './pubsub.ts';
+
+export const WELCOME = new Simple('MESH');
+export const notThatServer = new Failure('ERR this is not the server that you want to reach');
+
+export const meshGreetingOf = (from: string, to: string): readonly string[] => [
+  'PIAZZA',
+  'RELAY',
+  'MESH',
+  from,
+  to,
+];
+
+export const isMeshGreeting = ([, first = EMPTY, second = EMPTY]: readonly Buffer[]): boolean =>
+  isWord(first, 'relay') && isWord(second, 'mesh');
+
+export interface LinkConnection {
+  /** Whether a server of the cluster is at the other end, as far as that can be known. */
+  readonly isFromServer: boolean;
+  readonly open?: { isForMany: boolean; isAwaited: boolean };
+  reply(reply: Reply): void;
+  replyRaw(bytes: Buffer): void;
+  pushFirst(bytes: Buffer, behind: number): void;
+  destroy(): void;
+}
+
+export class AcceptedLink implements Link {
+  readonly #pubsub: PubSub;
+  readonly #peer: string;
+  readonly #connection: LinkConnection;
+
+  /** Answers the greeting of a server. Undefined if it is refused. */
+  static greeted(
+    pubsub: PubSub,
+    connection: LinkConnection,
+    args: readonly Buffer[],
+  ): AcceptedLink | undefined {
+    const [, , , from, to] = args;
+    const isForUs = to !== undefined && textOf(to) === pubsub.name;
+    connection.reply(isForUs ? WELCOME : notThatServer);
+    return isForUs ? new AcceptedLink(pubsub, textOf(from), connection) : undefined;
+  }
+
+  private constructor(pubsub: PubSub, peer: string, connection: LinkConnection) {
+    this.#pubsub = pubsub;
+    this.#peer = peer;
+    this.#connection = connection;
+    if (connection.open !== undefined) connection.open.isForMany = connection.open.isAwaited = true;
+    pubsub.mesh.opened(peer, this);
+  }
+
+  send(frame: Frame): void {
+    this.#connection.pushFirst(encodeCommand(wordsOfFrame(frame)), -1);
+  }
+
+  close(): void {
+    this.#connection.destroy();
+  }
+
+  take(requests: readonly Request[]): void {
+    for (const { args } of requests) {
+      const frame = frameIn(args);
+      if (frame === undefined) return this.close();
+      this.#connection.replyRaw(EMPTY);
+      this.#pubsub.mesh.heard(this.#peer, this, frame);
+    }
+  }
+
+  closed(): void {
+    this.#pubsub.mesh.closed(this.#peer, this);
+  }
+}

@@ -1,0 +1,13 @@
+/** Creates the `PubSub` of a dispatcher that has no other servers to talk to. */
+import type { Clock } from '../../../common/runner.ts';
+import { ScriptBook } from '../scripting/script-book.ts';
+import { Settings } from '../../settings/settings.ts';
+import { PubSub } from './pubsub.ts';
+
+export const pubsubAlone = (clock: Pick<Clock, 'after'>): PubSub =>
+  new PubSub({
+    book: new ScriptBook(),
+    settings: new Settings(),
+    after: (ms, then) => clock.after(ms, then),
+    soon: (then) => void clock.after(0, then),
+  });

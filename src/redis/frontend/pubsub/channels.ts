@@ -1,0 +1,206 @@
+/**
+ * Channels: the subscriptions of this process's clients, and the messages that they receive.
+ *
+ *     SUBSCRIBE news  ─► by name                     PUBLISH news …    ─► subscribers of `news`, and of patterns
+ *     PSUBSCRIBE ne*  ─► by pattern                                       that match it
+ *     SSUBSCRIBE news ─► by name, separately         SPUBLISH news …   ─► subscribers of the shard channel `news`
+ *
+ * A message goes once to those who are subscribed now, and is not stored. This file does not know how messages reach
+ * other processes.
+ *
+ * Invariants
+ *   1. A listener is recorded here exactly as long as it has a subscription.
+ *   2. Its `subscriptions` is the number of names and patterns to which it is subscribed.
+ *   3. `keyEvents` is the number of subscriptions that may receive notifications about keys.
+ */
+import { noteProgress } from '../../../common/progress.ts';
+import { type Listening, KINDS, type Message } from '../../../common/pubsub.ts';
+import { Push } from '../../../common/reply.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
+import { TextSet } from '../../../common/util/text-set.ts';
+import { encodeReply } from '../../resp/writer.ts';
+import { matchesExactly } from '../../../common/glob/glob.ts';
+import { mayHearOf, type User } from '../../keyspace/rights.ts';
+import { PatternMap } from '../../../common/glob/pattern-map.ts';
+
+export interface Listener {
+  protocol: 2 | 3;
+  user: User | undefined;
+  subscriptions: number;
+  /**
+   * Sends bytes that answer no command, after all answers so far, including those that are still to come. They must be
+   * encoded for the listener's protocol.
+   */
+  push(bytes: Buffer): void;
+  /** The number of the next answer. While a command is being handled, this is the answer to that command. */
+  readonly nextAnswer: number;
+  /**
+   * Sends a push message at once, ahead of the pending answers and before any other client is answered. If answer
+   * number `behind` is still pending, the message is sent a second time after it.
+   */
+  pushFirst(bytes: Buffer, behind: number): void;
+}
+
+/** One listener's subscribed names, as latin1. `last` is the sequence number of its latest subscription. */
+type Names = Record<Listening, TextSet> & { weight: number; last: number };
+
+/** Called when a name gains or loses a subscriber. Returns the sequence number of that change. */
+type Counting = (kind: Listening, name: string, change: 1 | -1) => number;
+
+/** The memory that a subscription takes besides its name. */
+const SUBSCRIPTION_BYTES = 256;
+
+const weightOf = (name: string): number => SUBSCRIPTION_BYTES + name.length;
+
+const NOTHING = new TextSet();
+
+/** The beginnings of the channels for changes of keys: `__keyspace@0__:colour`, `__keyevent@0__:set`. */
+const KEYSPACE = '__keyspace@';
+const KEYEVENT = '__keyevent@';
+
+/** The prefixes of a database's keyspace and keyevent channels. */
+export const keyspaceOf = (database: number): Buffer => Buffer.from(`${KEYSPACE}${database}__:`);
+export const keyeventOf = (database: number): Buffer => Buffer.from(`${KEYEVENT}${database}__:`);
+
+/**
+ * Longer patterns are not examined but assumed to match changes of keys. At worst, changes are reported that nobody
+ * needs.
+ */
+const PATTERN_MAX = 64;
+
+/** Whether a subscription to this name or pattern may receive changes of keys. */
+export function isAboutKeys(kind: Listening, name: string): boolean {
+  if (kind === 'shard') return false;
+  if (kind === 'channel') return name.startsWith(KEYSPACE) || name.startsWith(KEYEVENT);
+  return name.length > PATTERN_MAX || [KEYSPACE, KEYEVENT].some((start) => matchesBeginning(name, start));
+}
+
+/** Whether the pattern can match a text that starts with `start`, in which case a prefix of it matches `start`. */
+function matchesBeginning(pattern: string, start: string): boolean {
+  for (let end = 1; end <= pattern.length; end += 1)
+    if (matchesExactly(pattern.slice(0, end), start)) return true;
+  return false;
+}
+
+export class Channels<L extends Listener = Listener> {
+  readonly #listeners = {
+    channel: new KeyMap<Set<L>, string>(),
+    pattern: new PatternMap<Set<L>>(),
+    shard: new KeyMap<Set<L>, string>(),
+  };
+  readonly #names = new Map<Listener, Names & { readonly listener: L }>();
+  readonly #count: Counting;
+  keyEvents = 0;
+
+  constructor(count: Counting) {
+    this.#count = count;
+  }
+
+  join(listener: L, kind: Listening, name: string): void {
+    noteProgress();
+    const none = {
+      channel: new TextSet(),
+      pattern: new TextSet(),
+      shard: new TextSet(),
+      listener,
+      weight: 0,
+      last: 0,
+    };
+    const names = this.#names.get(listener) ?? none;
+    if (names[kind].has(name)) return;
+    names[kind].add(name);
+    names.weight += weightOf(name);
+    names.last = this.#count(kind, name, 1);
+    listener.subscriptions += 1;
+    if (isAboutKeys(kind, name)) this.keyEvents += 1;
+    this.#names.set(listener, names);
+    const others = this.#listeners[kind].get(name);
+    if (others === undefined) this.#listeners[kind].set(name, new Set([listener]));
+    else others.add(listener);
+  }
+
+  leave(listener: L, kind: Listening, name: string): void {
+    noteProgress();
+    const names = this.#names.get(listener);
+    if (names?.[kind].delete(name) !== true) return;
+    names.weight -= weightOf(name);
+    this.#count(kind, name, -1);
+    listener.subscriptions -= 1;
+    if (isAboutKeys(kind, name)) this.keyEvents -= 1;
+    if (listener.subscriptions === 0) this.#names.delete(listener);
+    const others = this.#listeners[kind].get(name);
+    others?.delete(listener);
+    if (others?.size === 0) this.#listeners[kind].delete(name);
+  }
+
+  /** Removes all subscriptions of a listener. */
+  forget(listener: L): void {
+    for (const kind of KINDS)
+      for (const name of [...this.namesOf(listener, kind)]) this.leave(listener, kind, name);
+  }
+
+  namesOf(listener: Listener, kind: Listening): Omit<TextSet, 'add' | 'delete'> {
+    return this.#names.get(listener)?.[kind] ?? NOTHING;
+  }
+
+  /** The memory that a listener's subscriptions take. */
+  weightOf(listener: L): number {
+    return this.#names.get(listener)?.weight ?? 0;
+  }
+
+  /** How many names of this kind have a subscriber. */
+  sizeOf(kind: Listening): number {
+    return this.#listeners[kind].size;
+  }
+
+  /** The listeners that get this channel's messages, by name or by pattern. */
+  listenersOf(kind: 'channel' | 'shard', name: string): readonly L[] {
+    const patterns = kind === 'shard' ? [] : this.#listeners.pattern.matching(name);
+    const byPattern = patterns.flatMap(([, all]) => [...all]);
+    return [...new Set([...(this.#listeners[kind].get(name) ?? []), ...byPattern])];
+  }
+
+  /** The listeners whose latest subscription has a sequence number above `number`. */
+  listenersAfter(number: number): readonly L[] {
+    return [...this.#names.values()].flatMap(({ listener, last }) => (last > number ? [listener] : []));
+  }
+
+  /**
+   * Delivers a message, and returns the number of deliveries. A client subscribed both by name and by pattern gets it
+   * twice. Only patterns that start with at least `literalMin` literal characters are considered.
+   */
+  deliver({ isShard, channel, payload }: Message, literalMin = 0): number {
+    const name = channel.toString('latin1');
+    if (isShard) return send(this.#listeners.shard.get(name), ['smessage', channel, payload]);
+    const database = databaseToldIn(name);
+    let count = send(this.#listeners.channel.get(name), ['message', channel, payload], database);
+    for (const [pattern, listeners] of this.#listeners.pattern.matching(name, literalMin))
+      count += send(listeners, ['pmessage', Buffer.from(pattern, 'latin1'), channel, payload], database);
+    return count;
+  }
+}
+
+const NOTIFICATION = /^__key(?:space|event)@(\d+)__:/;
+
+/** The database of a keyspace notification channel; undefined for any other channel. */
+function databaseToldIn(channel: string): number | undefined {
+  const digits = channel.startsWith('__key') ? NOTIFICATION.exec(channel)?.[1] : undefined;
+  return digits === undefined ? undefined : Number(digits);
+}
+
+/** Pushes a message to the listeners. A notification about a `database` goes only to users with access to it. */
+function send(
+  listeners: ReadonlySet<Listener> | undefined,
+  [word, ...parts]: readonly [string, ...Buffer[]],
+  database?: number,
+): number {
+  if (listeners === undefined) return 0;
+  const push = new Push([Buffer.from(word), ...parts]);
+  const encoded: Partial<Record<2 | 3, Buffer>> = {};
+  for (const listener of listeners) {
+    const { protocol, user } = listener;
+    if (database !== undefined && user !== undefined && !mayHearOf(user, database)) continue;
+    listener.push((encoded[protocol] ??= encodeReply(push, protocol)));
+  }
+  return listeners.size;
+}

@@ -1,0 +1,226 @@
+/**
+ * What this process shares with all other servers: subscribers, messages, scripts, and the settings
+ * (`mesh/shared-settings.ts`). The *mesh* is the set of direct links between servers. A *dispatcher* handles client
+ * commands; a process may have one for its slave and one for its gateway.
+ *
+ *     a client or a script ── publish ─┬─► the subscribers of each dispatcher here
+ *                                      └─► `mesh/mesh.ts` ─► those of other servers
+ *
+ * While the cluster has a server of the previous release, messages use that release's relay (`Relaying`) instead of the
+ * mesh.
+ */
+import type { Listening, Message } from '../../../common/pubsub.ts';
+import { TextSet } from '../../../common/util/text-set.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import type { Clock } from '../../../common/runner.ts';
+import { matcherOf } from '../../../common/glob/glob.ts';
+import type { CommandSpec } from '../../commands/registry.ts';
+import { isWord } from '../../resp/parse/word.ts';
+import type { BookText, ScriptBook } from '../scripting/script-book.ts';
+import type { Settings } from '../../settings/settings.ts';
+import { type Item, itemOf } from '../../mesh/frames.ts';
+import { Machines } from '../../mesh/machines.ts';
+import { type Gap, Mesh, type MeshEvents } from '../../mesh/mesh.ts';
+import { Receipt } from '../../mesh/receipt.ts';
+import { RunningScripts } from './running-scripts.ts';
+import { SETTING_KINDS, SharedSettings } from '../../mesh/shared-settings.ts';
+import { SharedUsers } from '../../mesh/shared-users.ts';
+
+/** The maximum size of the newest scripts that are sent to a server when it connects. */
+const SCRIPT_BYTES_MAX = 8 << 20;
+
+/** The item name that marks a script from `SCRIPT LOAD`. */
+const LOADED = 'loaded';
+
+const scriptItem = ({ text, isLoaded }: BookText): Item => itemOf('script', isLoaded ? LOADED : '', text);
+
+/** Whether the command may change state that all servers share. If so, its reply waits for their acknowledgements. */
+export const isShared = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
+  name === 'script'
+    ? isWord(word, 'load') || isWord(word, 'flush')
+    : name === 'config' && isWord(word, 'set');
+
+/** The subscribers of one dispatcher. */
+export interface SubscriberSet {
+  /** Returns how many times the message was sent. */
+  deliver(message: Message): number;
+  /** Disconnects the subscribers that may have missed a message, and returns their number. */
+  cutOff(gap: Gap): number;
+}
+
+/** The legacy transport: relays messages through the leader's gateway. Without acknowledgements, it may lose some. */
+export interface Relaying {
+  /** Whether any server is too old for the mesh, and so needs the relay. */
+  isNeeded(): boolean;
+  send(message: Message): void;
+  /** How many messages were not sent to a slave, because it had not read the earlier ones. */
+  readonly missed?: number;
+}
+
+export interface PubSubOptions extends Pick<Clock, 'after'> {
+  /** This process' unique name in the mesh. Without a name, no other server can connect to it. */
+  readonly name?: string;
+  /** Runs `then` at the end of this turn. */
+  readonly soon: (then: () => void) => void;
+  readonly isBusy?: MeshEvents['isBusy'];
+  readonly book: ScriptBook;
+  readonly settings: Settings;
+  readonly log?: { info(text: string): void; warn(text: string): void };
+}
+
+export class PubSub {
+  readonly name: string | undefined;
+  readonly users: SharedUsers;
+  readonly mesh: Mesh;
+  readonly machines: Machines;
+  readonly scripts: RunningScripts;
+  readonly dispatchers = new Set<SubscriberSet>();
+  relaying: Relaying | undefined;
+  readonly #options: PubSubOptions;
+  /** The callbacks that wait for startup to finish; undefined when the process is not starting. */
+  #starting: (() => void)[] | undefined;
+  #isListKnown = (): boolean => true;
+  readonly #settings: SharedSettings;
+
+  constructor(options: PubSubOptions) {
+    const { soon, book, log, isBusy = () => false } = options;
+    this.#options = options;
+    this.name = options.name;
+    this.mesh = new Mesh({
+      soon,
+      isBusy,
+      after: (ms, then) => options.after(ms, then),
+      deliver: (message) => void this.deliver(message),
+      cutOff: (gap) => this.#cutOff(gap),
+      shared: (item, peer) => this.#onShared(item, peer),
+      allShared: () => this.#allShared(),
+      met: () => {
+        this.machines.review();
+        this.scripts.review();
+        this.#lookIfStarted();
+      },
+      dropped: (peer, why) => log?.info(`no longer sending messages to ${peer}: ${why}`),
+    });
+    this.machines = new Machines(this.mesh, (ms, then) => options.after(ms, then));
+    this.scripts = new RunningScripts(this.mesh, (ms, then) => options.after(ms, then));
+    this.users = new SharedUsers(
+      (item) => this.mesh.share(item),
+      (ms, then) => options.after(ms, then),
+    );
+    book.onLoaded = (known) => this.mesh.share(scriptItem(known));
+    book.onFlushed = () => this.mesh.share(itemOf('flush'));
+    this.#settings = new SharedSettings(options.settings, (item) => this.mesh.share(item));
+  }
+
+  /**
+   * Whether the initial sync with the other servers is unfinished, so that their subscribers and scripts are unknown.
+   */
+  get isStarting(): boolean {
+    return this.#starting !== undefined;
+  }
+
+  /** Begins the startup phase, which lasts until this server knows the list of servers and has synced with them. */
+  expectPeers(isListKnown: () => boolean): void {
+    this.#starting = [];
+    this.#isListKnown = isListKnown;
+  }
+
+  /** Makes startup wait only for the servers that are known by now. */
+  expectNoMore(): void {
+    this.#isListKnown = () => true;
+    this.#lookIfStarted();
+  }
+
+  whenStarted(then: () => void): void {
+    if (this.#starting === undefined) then();
+    else this.#starting.push(then);
+  }
+
+  /** Sends messages to the subscribers on all servers. Local delivery is synchronous. */
+  publish(messages: readonly Message[]): Receipt {
+    const receipt = new Receipt();
+    const relaying = this.relaying?.isNeeded() === true ? this.relaying : undefined;
+    for (const message of messages) {
+      if (relaying === undefined) {
+        this.mesh.publish(message, receipt);
+        receipt.count += this.deliver(message);
+      } else {
+        receipt.count += this.receiversOf(message);
+        relaying.send(message);
+        this.deliver(message);
+      }
+    }
+    return receipt;
+  }
+
+  /** Sends a message to this server's subscribers, and returns the number of deliveries. */
+  deliver(message: Message): number {
+    let count = 0;
+    for (const dispatcher of this.dispatchers) count += dispatcher.deliver(message);
+    return count;
+  }
+
+  /** How many times this message would be delivered now. */
+  receiversOf({ isShard, channel }: Message): number {
+    const name = channel.toString('latin1');
+    return this.mesh.tables.reduce((sum, table) => sum + table.receiversOf(isShard, name), 0);
+  }
+
+  countOf(kind: Listening, name: string): number {
+    return this.mesh.tables.reduce((sum, table) => sum + table.countOf(kind, name), 0);
+  }
+
+  /** How many names have a subscriber at any server. Avoids iterating over the largest table. */
+  sizeOf(kind: Listening): number {
+    const [largest, ...others] = this.mesh.tables
+      .map((table) => table.of(kind))
+      .sort((a, b) => b.size - a.size);
+    const more = new Set(
+      others.flatMap((names) => [...names.keys()].filter((name) => largest?.has(name) !== true)),
+    );
+    return (largest?.size ?? 0) + more.size;
+  }
+
+  /** The names that have a subscriber and match this pattern. */
+  namesOf(kind: Listening, pattern = '*'): readonly string[] {
+    const names = new TextSet(this.mesh.tables.flatMap((table) => [...table.of(kind).keys()]));
+    return [...names].filter(matcherOf(pattern));
+  }
+
+  #allShared(): readonly Item[] {
+    const scripts = this.#options.book.newest(SCRIPT_BYTES_MAX).map(scriptItem);
+    return [
+      ...this.machines.items,
+      ...scripts,
+      ...this.#settings.items,
+      ...this.users.items,
+      ...this.scripts.items,
+    ];
+  }
+
+  #onShared({ kind, name, value }: Item, peer: string): void {
+    const { book } = this.#options;
+    if (this.scripts.heard({ kind, name, value }, peer)) return;
+    if (kind === 'script') book.learn(value, name.toString('latin1') === LOADED);
+    else if (kind === 'flush') book.clear();
+    else if (SETTING_KINDS.includes(kind)) this.#settings.heard({ kind, name, value });
+    else if (kind.startsWith('users')) this.users.heard({ kind, name, value });
+    else this.machines.heard({ kind, name, value }, peer);
+  }
+
+  #cutOff(gap: Gap): void {
+    let count = 0;
+    for (const dispatcher of this.dispatchers) count += dispatcher.cutOff(gap);
+    if (count > 0)
+      this.#options.log?.warn(
+        `closing ${count} subscribers: they may have missed messages from another server`,
+      );
+  }
+
+  #lookIfStarted(): void {
+    const waiting = this.#starting;
+    if (waiting === undefined || !this.#isListKnown() || !this.mesh.isComplete) return;
+    this.#starting = undefined;
+    for (const then of waiting) then();
+  }
+}

@@ -1,0 +1,420 @@
+/**
+ * Runs scripts and functions (protocol, L1 to L11). Each run is atomic: all its effects go into one write set.
+ *
+ *     EVAL text n key … ─► compiled once ─┬► redis.call ─► write set of the script ─► … ─► merged or discarded
+ *     FCALL name n key … ─► its library ──┘
+ *
+ * Invariants
+ *   1. A script that fails has no effect (L2), unless it is replayed from a Redis, or `--script-errors` is `keep`.
+ *   2. A script's reply can never be mistaken for a server's error that invites a retry, such as TRYAGAIN (L3).
+ *   3. A script is aborted when it exceeds its time or memory limit (L4).
+ */
+import { apart, hasRoot, usedBytes } from '../../../common/memory/drawing.ts';
+import type { Meter } from '../../../common/memory/meter.ts';
+import { scaledToMemory } from '../../../common/memory/limits.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import type { Key } from '../../../common/ids.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import type { ScriptErrors } from '../../../common/script-errors.ts';
+import { oom } from '../../resp/errors.ts';
+import { keysOf } from '../../commands/check.ts';
+import { VALUE_BYTES_MAX, withSpare } from '../../../common/limits.ts';
+import type { Part } from '../../commands/part.ts';
+import { commandOf } from '../../commands/registry.ts';
+import type { WriteSet, Scripts } from '../../keyspace/write-set.ts';
+import { Exhausted, scriptMeterOf } from '../../lua/limits.ts';
+import { CoroutineLost } from '../../lua/libraries/coroutines.ts';
+import type { LibraryFunction } from '../../lua/library.ts';
+import type { Script } from '../../lua/script.ts';
+import type { Ending } from '../../lua/task.ts';
+import { ANYWHERE, Calls, type CallsOptions, type Server } from './calls.ts';
+import { hasOwnError, isKept, killed } from './endings.ts';
+import { noLibraries, compiledAgain } from './libraries.ts';
+import { Interruption, LongScripts, type ScriptKind } from './long-scripts.ts';
+import { Rest } from './rest.ts';
+import { ScriptBook } from './script-book.ts';
+import {
+  functionIn,
+  functionWordsIn,
+  isReadOnly,
+  isScript,
+  noScript,
+  type ScriptWords,
+  scriptWordsIn,
+  shaIn,
+} from './script-words.ts';
+import { type Clocks, timerOf } from './time-limit.ts';
+import { UndoneScripts } from './undone-scripts.ts';
+import { noGoodReplicas } from '../../../common/fault.ts';
+import { REAL_NAMES } from '../../commands/command-names.ts';
+import type { RunObserver } from './run-observer.ts';
+import type { Names, User } from '../../keyspace/rights.ts';
+
+export interface InterpreterOptions extends Clocks {
+  /** The script cache. Defaults to an empty one. */
+  readonly book?: ScriptBook;
+  readonly log: (level: number, text: string) => void;
+  /** The step limit, which ends a script even where the clock does not advance. */
+  readonly steps?: number;
+}
+
+interface RunOptions extends Partial<Pick<CallsOptions, 'onKeys' | 'refusalToGrow'>> {
+  readonly timeMs: number;
+  readonly errors?: ScriptErrors | undefined;
+  /** Called at the time limit. It must throw, which aborts the script. */
+  readonly onEnd: () => never;
+  /** Called before running a script or function whose declared flags allow writes. */
+  readonly onWriter?: (() => never) | undefined;
+}
+
+/** A command whose script has been found, and whose timer has started. */
+interface Timed {
+  readonly args: readonly Buffer[];
+  readonly wanted: Called;
+  readonly isTimeOver: () => boolean;
+}
+
+/** The script or function that a command calls, with its keys and arguments. */
+interface Called extends ScriptWords, Pick<CallsOptions, 'isReadOnly'> {
+  readonly code: Script | LibraryFunction;
+}
+
+const notFound = new Failure('ERR Function not found');
+export const mayWrite = new Failure('ERR Can not execute a script with write flag using *_ro command.');
+
+/**
+ * The time limit for finding a script's first key. It is short, since other clients wait, and scripts usually use a key
+ * at once.
+ */
+const BEGIN_MS = 20;
+
+/** The default step limit, which takes some seconds to reach. */
+const STEPS_MAX = 100_000_000;
+
+const BYTES_MAX = 256 << 20;
+const STRING_BYTES_MAX = withSpare(VALUE_BYTES_MAX);
+
+/** How much a script may allocate before the heap is measured. Few scripts reach this. */
+const UNMEASURED_BYTES = 16 << 20;
+
+/** How much of a long script's command is told to other servers, for FUNCTION STATS. */
+const SHOWN = { words: 128, bytes: 1_024 };
+
+/** `redis.LOG_WARNING` */
+const WARNING = 3;
+
+function outOfTime(): never {
+  throw new Exhausted('time', 'more processor time than --script-time-limit allows');
+}
+
+/** Thrown to stop a script at its first use of a key. */
+class KeysNamed extends Error {
+  override readonly name = 'KeysNamed';
+  readonly keys: readonly Key[];
+  constructor(keys: readonly Key[]) {
+    super('a script has asked for keys');
+    this.keys = keys;
+  }
+}
+
+/** The result of starting a script whose command names no key. */
+export type Beginning =
+  /** The first keys that the script uses, which determine where it must run. It has done nothing yet. */
+  | { readonly kind: 'keys'; readonly keys: readonly Key[] }
+  /** The script needed no key, and has finished. */
+  | { readonly kind: 'done'; readonly reply: Reply };
+
+export class Interpreter {
+  readonly book: ScriptBook;
+  readonly rest: Rest;
+  readonly long: LongScripts;
+  readonly undone: UndoneScripts;
+  /** The cluster's function libraries, as far as this server knows them. */
+  libraries = noLibraries;
+  /** Answers the keyless commands that scripts call. Set by the dispatcher. */
+  server: Server = () => undefined;
+  /** This server's command names, for the scripts of its own clients. Set by the dispatcher. */
+  names = REAL_NAMES;
+  /** Wraps `begin`, and may leave the script to an owner instead. Set by a slave, for its quarantine (B4). */
+  guard = (_args: readonly Buffer[], begin: () => Beginning): Beginning | undefined => begin();
+  /**
+   * Whether `maxmemory` or `min-replicas-to-write` is set; only an owner knows whether they are met. Set by the
+   * dispatcher.
+   */
+  areWritesLimited = false;
+  /**
+   * Makes the observer of a run. `mayBeginAnew`: the run may be aborted and restarted elsewhere. Set by the dispatcher.
+   */
+  observerOf: (
+    args: readonly Buffer[],
+    user: User | undefined,
+    mayBeginAnew: boolean,
+  ) => RunObserver | undefined = () => undefined;
+  readonly #options: InterpreterOptions;
+  #runs = 0;
+
+  constructor(options: InterpreterOptions) {
+    this.#options = options;
+    this.book = options.book ?? new ScriptBook();
+    this.rest = new Rest(options.clock);
+    this.long = new LongScripts(options.clock);
+    this.undone = new UndoneScripts(options.clock, (text) => options.log(WARNING, text));
+  }
+
+  /**
+   * How long the slave must wait before it runs any command. It pauses after slow commands in order to do I/O, and
+   * after interrupting a long script in order to receive SCRIPT KILL.
+   */
+  get restMs(): number {
+    return Math.max(this.rest.leftMs, this.long.pauseLeftMs);
+  }
+
+  /**
+   * A runner for scripts that may use `timeMs` of processor time. `refusal` is the error if the disk or `maxmemory` is
+   * full, or replicas are lacking.
+   */
+  within(timeMs: number, refusal?: Failure, errors?: ScriptErrors): Scripts {
+    return {
+      run: (args, writeSet) => {
+        // `min-replicas-to-write` applies to clients, but not to scripts replayed from a file that is being loaded.
+        const refusalToGrow = writeSet.isFromSource && refusal === noGoodReplicas ? undefined : refusal;
+        return this.#run(args, writeSet, { timeMs, refusalToGrow, errors, onEnd: outOfTime });
+      },
+    };
+  }
+
+  /** Starts a timer. The returned function says whether `timeMs` of processor time have been used. */
+  timer(timeMs: number): () => boolean {
+    return timerOf(this.#options, timeMs);
+  }
+
+  /** A clock in milliseconds that also advances while a command runs. */
+  get clock(): () => number {
+    return this.#options.clock;
+  }
+
+  /**
+   * The keys of a command in a transaction. For a script that names none, a trial run finds the first keys that it
+   * uses.
+   */
+  keysOf({ spec, args }: Part, writeSet: WriteSet): readonly Key[] {
+    const named = keysOf(spec, args);
+    if (named.length > 0 || !isScript(spec)) return named;
+    const begun = this.begin(args, writeSet);
+    return begun.kind === 'done' ? [] : begun.keys.filter((one) => one !== ANYWHERE);
+  }
+
+  /**
+   * Runs a script without declared keys until its first key access, to find out where it must run (L6). `args` is the
+   * command, such as `EVAL text 0`. With a single partition and write limits in force, a script whose flags allow
+   * writes is not started here, since the owner may have to refuse it.
+   */
+  begin(args: readonly Buffer[], writeSet: WriteSet, partitions?: number): Beginning {
+    return (
+      this.guard(args, () => this.#begin(args, writeSet, partitions)) ?? { kind: 'keys', keys: [ANYWHERE] }
+    );
+  }
+
+  #begin(args: readonly Buffer[], writeSet: WriteSet, partitions: number | undefined): Beginning {
+    const onKeys = (keys: readonly Key[]): never => {
+      throw new KeysNamed(keys);
+    };
+    const began = this.rest.begin();
+    try {
+      const onEnd = (): never => onKeys([ANYWHERE]);
+      const onWriter = this.areWritesLimited && partitions === 1 ? onEnd : undefined;
+      const options = { onKeys, onEnd, onWriter, timeMs: BEGIN_MS };
+      const reply = apart(true, () => this.#run(args, writeSet, options));
+      return { kind: 'done', reply };
+    } catch (error) {
+      // Without memory, or on an internal error, also rerun the script at an owner, which fails only this command (B3).
+      return { kind: 'keys', keys: error instanceof KeysNamed ? error.keys : [ANYWHERE] };
+    } finally {
+      this.rest.end(began);
+    }
+  }
+
+  /**
+   * The command names that a script may use. The server's internal client may use both real names (in its own scripts)
+   * and renamed ones (in scripts from an append-only file).
+   */
+  #namesFor({ user }: WriteSet): Names {
+    const names = user?.names ?? this.names;
+    if (user?.knowsRealNames !== true) return names;
+    return { realOf: (args) => (commandOf(args[0] ?? EMPTY) === undefined ? names.realOf(args) : args) };
+  }
+
+  #run(args: readonly Buffer[], writeSet: WriteSet, options: RunOptions): Reply {
+    const wanted = this.#calledBy(args);
+    if (wanted instanceof Failure) return wanted;
+    const { code } = wanted;
+    const { refusalToGrow } = options;
+    if (declaresWrites(code)) options.onWriter?.();
+    if (refusalToGrow !== undefined && mayNotBegin(code, refusalToGrow)) return refusalToGrow;
+    const isTimeOver = this.#timerFor(args, code, writeSet, options.timeMs);
+    if (isTimeOver instanceof Failure) return isTimeOver;
+    const timed = { args, wanted, isTimeOver };
+    try {
+      return this.#attempt(timed, writeSet, options);
+    } catch (error) {
+      if (!(error instanceof CoroutineLost)) throw error;
+      return this.#attempt(timed, writeSet, options);
+    }
+  }
+
+  /** Runs the script once. If this throws, `writeSet` is unchanged. */
+  #attempt({ args, wanted, isTimeOver }: Timed, writeSet: WriteSet, options: RunOptions): Reply {
+    const { code } = wanted;
+    const { refusalToGrow, onKeys, errors } = options;
+    const own = writeSet.begin();
+    own.limitTo(isTimeOver);
+    const observer = this.observerOf(args, writeSet.user, onKeys !== undefined);
+    const calls = new Calls(own, {
+      observer,
+      server: this.server,
+      names: this.#namesFor(writeSet),
+      isReadOnly: wanted.isReadOnly,
+      named: wanted.keys,
+      onKeys,
+      refusalToGrow: overrides(code, refusalToGrow) ? undefined : refusalToGrow,
+    });
+    const ending = calls.errors.attributed(this.#call(wanted, calls, () => isTimeOver() && options.onEnd()));
+    const hasFailedLate = calls.hasChanged && hasOwnError(ending);
+    // If this run only serves to find the script's keys (`begin`), restart the script at an owner: only an owner knows
+    // whether the messages that a failed script has published are kept.
+    if (hasFailedLate) onKeys?.([ANYWHERE]);
+    observer?.ended(ending.reply);
+    if (!isKept(ending, errors) && !writeSet.isFromSource) return this.#undo(code, ending, hasFailedLate);
+    writeSet.adopt(own);
+    return ending.reply;
+  }
+
+  /** The reply of a script whose write set is dropped. `hasFailedLate`: it failed after it had written or published. */
+  #undo(code: Called['code'], { reply }: Ending, hasFailedLate: boolean): Reply {
+    if (hasFailedLate) this.undone.note(`the ${kindOf(code)} ${nameOf(code)}`);
+    return reply;
+  }
+
+  #call({ code, keys, args }: Called, calls: Calls, isOver: () => boolean): Ending {
+    const meter = this.#meter(isOver);
+    this.#runs += 1;
+    return code.run({
+      keys,
+      args,
+      meter,
+      seed: this.#runs,
+      hasEarlierServers: calls.hasEarlierServers,
+      call: (command, protocol) => {
+        const reply = calls.call(command, protocol);
+        meter.lookAtClock();
+        return reply;
+      },
+      mayCall: (command) => calls.mayCall(command),
+      log: this.#options.log,
+      processorMs: this.#options.processorMs ?? this.#options.clock,
+    });
+  }
+
+  /**
+   * Returns a function that says whether the script has reached its time limit, and throws to interrupt it. Returns a
+   * failure if the script was killed.
+   */
+  #timerFor(
+    args: readonly Buffer[],
+    code: Called['code'],
+    writeSet: WriteSet,
+    limitMs: number,
+  ): (() => boolean) | Failure {
+    // A script replayed from a Redis has already completed there, so it must not be killed here.
+    const isReplayed = writeSet.isFromSource || writeSet.user?.knowsRealNames === true;
+    const runMs = isReplayed ? limitMs : this.long.begin(limitMs);
+    if (runMs === 'killed') return killed[kindOf(code)];
+    const isRunOver = this.timer(runMs);
+    const { deadline } = this.long;
+    return () => {
+      if (deadline !== undefined && this.#options.clock() >= deadline) return true;
+      // In a transaction, the script has only the time that the earlier commands have left.
+      if (!isRunOver()) return writeSet.timer()();
+      if (runMs === limitMs) return true;
+      throw new Interruption({ kind: kindOf(code), name: nameOf(code), command: shownOf(args) }, runMs);
+    };
+  }
+
+  #calledBy(args: readonly Buffer[]): Called | Failure {
+    return functionIn(args) === undefined ? this.#scriptIn(args) : this.#functionIn(args);
+  }
+
+  #scriptIn(args: readonly Buffer[]): Called | Failure {
+    const words = scriptWordsIn(args);
+    if (words instanceof Failure) return words;
+    const sha = shaIn(args);
+    const code =
+      sha === undefined ? this.book.scriptOf(args[1] ?? EMPTY) : (this.book.scriptNamed(sha) ?? noScript);
+    return code instanceof Failure ? code : called(args, words, code);
+  }
+
+  #functionIn(args: readonly Buffer[]): Called | Failure {
+    const name = functionIn(args) ?? '';
+    if (this.libraries.functionNamed(name) === undefined) this.libraries = compiledAgain(this.libraries);
+    const code = this.libraries.functionNamed(name);
+    if (code === undefined) return notFound;
+    const words = functionWordsIn(args);
+    if (words instanceof Failure) return words;
+    return called(args, words, code);
+  }
+
+  #meter(isOver: () => boolean): Meter {
+    const { steps = STEPS_MAX } = this.#options;
+    const isMeasured = hasRoot();
+    return scriptMeterOf({
+      steps,
+      bytes: isMeasured ? UNMEASURED_BYTES : scaledToMemory(BYTES_MAX),
+      moreBytes: isMeasured ? measuredAllowance() : undefined,
+      stringBytes: STRING_BYTES_MAX,
+      isOver,
+    });
+  }
+}
+
+/**
+ * Returns a function that renews a script's allowance of memory: the limit minus the heap's actual growth. This keeps the
+ * garbage of a long-running script from counting against it.
+ */
+function measuredAllowance(): () => number {
+  let first: number | undefined;
+  return () => {
+    const used = usedBytes();
+    first ??= used;
+    return Math.max(0, scaledToMemory(BYTES_MAX) - UNMEASURED_BYTES - Math.max(0, used - first));
+  };
+}
+
+/** Code that declares flags must have `no-writes` to be called by an `_RO` command. */
+function called(
+  command: readonly Buffer[],
+  { keys, args }: ScriptWords,
+  code: Called['code'],
+): Called | Failure {
+  const onlyReads = code.flags?.includes('no-writes');
+  if (onlyReads === false && isReadOnly(command)) return mayWrite;
+  return { keys, args, code, isReadOnly: onlyReads ?? isReadOnly(command) };
+}
+
+const overrides = ({ flags }: Called['code'], refusal: Failure | undefined): boolean =>
+  refusal !== noGoodReplicas && flags?.includes('allow-oom') === true;
+
+const kindOf = (code: Called['code']): ScriptKind => ('sha' in code ? 'script' : 'function');
+
+const nameOf = (code: Called['code']): string => ('sha' in code ? code.sha : code.name);
+
+const shownOf = (args: readonly Buffer[]): readonly string[] =>
+  args.slice(0, SHOWN.words).map((word) => word.toString('latin1', 0, SHOWN.bytes));
+
+const declaresWrites = ({ flags }: Called['code']): boolean => flags?.includes('no-writes') === false;
+
+/**
+ * As in Redis, a script whose flags allow writes is refused up front if replicas are lacking, or if memory is full and
+ * it does not have `allow-oom`.
+ */
+const mayNotBegin = (code: Called['code'], refusal: Failure): boolean =>
+  (refusal === oom || refusal === noGoodReplicas) && declaresWrites(code) && !overrides(code, refusal);

@@ -1,0 +1,21 @@
+/** The interface for observing the commands that one run of a script calls. */
+import type { Failure, Reply } from '../../../common/reply.ts';
+import type { CommandSpec } from '../../commands/registry.ts';
+import type { Denial } from '../../acl/permission.ts';
+
+export interface Call {
+  readonly spec: CommandSpec;
+  readonly args: readonly Buffer[];
+  readonly database: number;
+}
+
+export interface RunObserver {
+  /** Wraps one command: calls `run`, and returns its reply. */
+  around(call: Call, run: () => Reply): Reply;
+  /** The script's user may not run a command. */
+  denied(denial: Denial): void;
+  /** A command is not run, for whatever reason. `args` is empty if no command has that name. */
+  refused(args: readonly Buffer[], refusal: Failure): void;
+  /** Called with the script's result or error when it ends. */
+  ended(reply: Reply): void;
+}

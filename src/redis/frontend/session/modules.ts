@@ -1,0 +1,52 @@
+/**
+ * The Redis modules whose commands are built in. Applications check the module list before they use these commands.
+ *
+ * The modules are listed even during a rolling upgrade, because applications check only once, on connecting. A write
+ * that arrives before all servers support it gets an error that explains what to do.
+ */
+import { Pairs, type Reply } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import type { Facts } from '../../commands/facts.ts';
+
+interface Module {
+  readonly name: string;
+  /** 20809 is 2.8.9. */
+  readonly version: number;
+  /** The group of the module's commands in `facts.ts`. */
+  readonly group: string;
+}
+
+const MODULES: readonly Module[] = [
+  { name: 'ReJSON', version: 20_809, group: 'json' },
+  { name: 'search', version: 21_020, group: 'search' },
+];
+
+interface Server {
+  readonly hasSearch?: boolean;
+}
+
+const modulesOf = ({ hasSearch = false }: Server): readonly Module[] =>
+  MODULES.filter(({ group }) => hasSearch || group !== 'search');
+
+/** The name of the module that provides a command; undefined for a core Redis command. */
+export const moduleNameOf = ({ group }: Facts): string | undefined =>
+  MODULES.find((module) => module.group === group)?.name;
+
+/** The modules for `MODULE LIST` and `HELLO`. As in Redis, a built-in module has an empty path. */
+export const moduleListOf = (server: Server): Reply =>
+  modulesOf(server).map(
+    ({ name, version }) =>
+      new Pairs([
+        ['name', Buffer.from(name)],
+        ['ver', version],
+        ['path', EMPTY],
+        ['args', []],
+      ]),
+  );
+
+/** The fields of `INFO modules`. */
+export const moduleFieldsOf = (server: Server): readonly (readonly [name: string, value: string])[] =>
+  modulesOf(server).map(({ name, version }) => [
+    'module',
+    `name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`,
+  ]);

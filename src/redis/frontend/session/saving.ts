@@ -1,0 +1,78 @@
+/**
+ * SAVE, BGSAVE, BGREWRITEAOF and LASTSAVE. Only `piazza-server` writes dumps (`server/saving`).
+ *
+ * Invariant: a dump starts only after the client's earlier commands are answered, so it includes their writes.
+ */
+import { Failure, type Reply, Simple } from '../../../common/reply.ts';
+import { syntaxError } from '../../resp/errors.ts';
+import { isWord } from '../../resp/parse/word.ts';
+import type { Ticket } from '../../resp/answer-queue.ts';
+import type { InfoField } from '../info/info.ts';
+import { type Suspendable, suspendUntilReply } from '../../resp/suspension/suspended-command.ts';
+
+/** Whether SHUTDOWN asks for a last dump. If undefined, the `save` setting decides. */
+export type LastDump = 'save' | 'nosave' | undefined;
+
+export interface Saving {
+  /** In seconds since 1970. */
+  readonly lastSave: number;
+  /** The fields for `INFO persistence`. */
+  readonly info: readonly InfoField[];
+  save(then: (reply: Reply) => void): void;
+  saveInBackground(): Reply;
+  cancel(): Reply;
+  rewrite(): Reply;
+  /** Writes a final dump if one is required. `then` gets false if that failed. */
+  beforeShutdown(lastDump: LastDump, then: (isDone: boolean) => void): void;
+}
+
+type DumpCommand = (
+  args: readonly Buffer[],
+  _: unknown,
+  deps: { readonly saving?: Saving | undefined },
+) => Reply;
+
+const notHere = (name: string): Failure =>
+  new Failure(
+    `ERR unknown command '${name}': only piazza-server writes dumps, so use redis-cli --rdb FILE or piazza-client backup FILE`,
+  );
+
+export const asksForDump = (name: string): boolean =>
+  name === 'save' || name === 'bgsave' || name === 'bgrewriteaof';
+
+const SCHEDULED: ReadonlyMap<string, Simple> = new Map([
+  ['Background saving started', new Simple('Background saving scheduled')],
+  [
+    'Background append only file rewriting started',
+    new Simple('Background append only file rewriting scheduled'),
+  ],
+]);
+
+/**
+ * In a transaction, Redis replies that a dump is "scheduled" instead of "started". Here, too, it begins after the
+ * transaction.
+ */
+export const asQueued = (name: string, reply: Reply): Reply =>
+  asksForDump(name) && reply instanceof Simple ? (SCHEDULED.get(reply.text) ?? reply) : reply;
+
+/** SAVE. It blocks only its own client. */
+export function save(
+  client: Suspendable & { reply(reply: Reply): void; defer(): Ticket },
+  saving: Saving | undefined,
+): void {
+  if (saving === undefined) return client.reply(notHere('save'));
+  const ticket = suspendUntilReply(client, client.defer());
+  saving.save((reply) => ticket.answer(reply));
+}
+
+/** `BGSAVE [SCHEDULE | CANCEL]`. SCHEDULE has no effect, because only another dump can block a BGSAVE here. */
+export const bgsave: DumpCommand = ([, word, ...more], _, { saving }) => {
+  if (saving === undefined) return notHere('bgsave');
+  if (more.length > 0) return syntaxError;
+  if (word === undefined || isWord(word, 'schedule')) return saving.saveInBackground();
+  return isWord(word, 'cancel') ? saving.cancel() : syntaxError;
+};
+
+export const bgrewriteaof: DumpCommand = (_, __, { saving }) => saving?.rewrite() ?? notHere('bgrewriteaof');
+
+export const lastsave: DumpCommand = (_, __, { saving }) => saving?.lastSave ?? 0;

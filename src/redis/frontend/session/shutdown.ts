@@ -1,0 +1,67 @@
+/**
+ * SHUTDOWN, which stops `piazza-server` gracefully. Unlike SIGTERM, it waits for the final RDB dump however long that
+ * takes, and without FORCE the server keeps running if the dump fails. NOW makes no difference.
+ *
+ * Invariant: shutdown starts only after the client's earlier commands are answered. Its later commands never run.
+ */
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { syntaxError, textOf } from '../../resp/errors.ts';
+import type { Saving } from './saving.ts';
+import type { Session } from './session.ts';
+import { awaitsReplies, suspend, type Suspendable } from '../../resp/suspension/suspended-command.ts';
+
+export interface StoppingClient extends Suspendable, Pick<Session, 'user' | 'remoteAddress'> {
+  /** How many of the client's commands have no answer yet. */
+  readonly pending: number;
+  reply(reply: Reply): void;
+}
+
+export interface Stoppable {
+  /** Stops the process, and logs `why`. Absent on servers that clients cannot shut down. */
+  readonly shutDown?: ((why: string) => void) | undefined;
+  /** Absent on servers that do not write dumps. */
+  readonly saving?: Saving | undefined;
+}
+
+const WORDS: ReadonlySet<string> = new Set(['save', 'nosave', 'now', 'force']);
+
+const notHere = new Failure(
+  "ERR unknown command 'shutdown': only piazza-server takes it, so send SIGTERM instead",
+);
+const unsaved = new Failure('ERR Errors trying to SHUTDOWN. Check logs.');
+const nothingToAbort = new Failure('ERR No shutdown in progress.');
+
+/** Clients whose final dump failed. Their held-back SHUTDOWN is dispatched again, and then gets the error. */
+const failed = new WeakSet<StoppingClient>();
+
+/** As in Redis, success has no answer: the connection ends with the server. */
+export function shutdown(
+  client: StoppingClient,
+  args: readonly Buffer[],
+  { shutDown, saving }: Stoppable,
+): void {
+  if (shutDown === undefined) return client.reply(notHere);
+  const words = new Set(args.slice(1).map((word) => textOf(word).toLowerCase()));
+  const refusal = refusalOf(words) ?? (failed.delete(client) ? unsaved : undefined);
+  if (refusal !== undefined) return client.reply(refusal);
+  if (awaitsReplies(client)) return;
+  const command = suspend(client);
+  const stop = (isSaved: boolean): void => {
+    if (isSaved || words.has('force'))
+      return shutDown(`SHUTDOWN by ${client.user?.name ?? 'nobody'} at ${client.remoteAddress}`);
+    failed.add(client);
+    command.resume();
+  };
+  if (saving === undefined) stop(true);
+  else
+    saving.beforeShutdown(
+      (['save', 'nosave'] as const).find((word) => words.has(word)),
+      stop,
+    );
+}
+
+function refusalOf(words: ReadonlySet<string>): Failure | undefined {
+  if (words.size === 1 && words.has('abort')) return nothingToAbort;
+  const isKnown = [...words].every((word) => WORDS.has(word));
+  return isKnown && !(words.has('save') && words.has('nosave')) ? undefined : syntaxError;
+}

@@ -1,0 +1,351 @@
+/**
+ * MULTI … EXEC on one connection: the commands queued and the keys watched so far. Used by the gateway and the slaves.
+ *
+ *     WATCH k ─► remembered by the owner     MULTI ─► SET k … ─► GET k … ─► EXEC ─► one write for the owner, or nothing
+ *
+ * All keys must be in one partition, so a transaction is one entry in one log: atomic and isolated. Keyless commands,
+ * such as PING and PUBLISH, run on the client's server after the rest (see also `stepwise-exec.ts`). This file only
+ * queues commands; it neither routes nor runs them.
+ */
+import { weightOf } from '../../resp/writer.ts';
+import { KeylessReplies } from './keyless-replies.ts';
+import { hasRoom, memoryFailure } from '../../../common/memory/drawing.ts';
+import { OR_LESS, scaledToMemory } from '../../../common/memory/limits.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { fault } from '../../../common/fault.ts';
+import { type Key, key, keysIn, type Slot, SLOTS } from '../../../common/ids.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { Failure, isList, NO_LIST, OK, type Reply, Simple } from '../../../common/reply.ts';
+import { keysOf, slotOfKeys } from '../../commands/check.ts';
+import { crossSlot } from '../../resp/errors.ts';
+import type { Part } from '../../commands/part.ts';
+import { type CommandSpec, isKeyless, nameOf, runOf, specIn } from '../../commands/registry.ts';
+import { areTogether, slotOf } from '../../../common/slot.ts';
+import { notInTransaction } from './exec-errors.ts';
+import { packedBytesOf, Packer } from './packed-commands.ts';
+import { Watching } from './watching.ts';
+
+export type Queued = Part;
+
+/** An incoming command, before it is queued. */
+interface Taken extends Queued {
+  /** The database that the command selects, if it is a SELECT. */
+  readonly selects?: number | undefined;
+  /** The keys that the command needs, if they differ from those that it names. */
+  readonly keys?: readonly Key[] | undefined;
+}
+
+export type Step =
+  /** Send this reply at once. */
+  | { readonly kind: 'reply'; readonly reply: Reply }
+  /** Watch these keys under this number. */
+  | {
+      readonly kind: 'watch';
+      readonly watch: number;
+      readonly slot: Slot;
+      readonly database?: number;
+      readonly keys: readonly Buffer[];
+    }
+  /** Run these commands as a whole, unless a watched key has changed. */
+  | {
+      readonly kind: 'execute';
+      readonly slot: Slot;
+      /** The commands on keys. */
+      readonly commands: readonly Queued[];
+      readonly watches: readonly number[];
+      /** All commands in order, if some of them are not on keys. */
+      readonly all?: readonly Queued[];
+    }
+  /** Run these commands locally: none of them uses a key. */
+  | { readonly kind: 'alone'; readonly all: readonly Queued[] };
+
+/** The steps that the owner of the slot carries out. */
+export type OwnerStep = Step & { readonly kind: 'watch' | 'execute' };
+
+export const commandsOf = (step: Step & { readonly kind: 'execute' | 'alone' }): readonly Queued[] =>
+  step.kind === 'alone' ? step.all : (step.all ?? step.commands);
+
+const QUEUED = new Simple('QUEUED');
+const execAlone = new Failure('ERR EXEC without MULTI');
+const discardAlone = new Failure('ERR DISCARD without MULTI');
+const aborted = new Failure('EXECABORT Transaction discarded because of previous errors.');
+
+/** The slot for a transaction whose scripts use no key. Any slot would do. */
+const ANY_SLOT = slotOf(key(EMPTY));
+
+/** The memory overhead of a queued command. */
+const COMMAND_BYTES = 64;
+
+export interface TransactionLimits {
+  readonly commands: number;
+  /** The maximum size of the packed commands. */
+  readonly bytes: number;
+  readonly refusal: Failure;
+}
+
+/**
+ * The limits are high because redis-py's pipelines are transactions, and programs load all their data with one. A
+ * transaction goes to the owner as one command.
+ */
+export const TRANSACTION_LIMITS: TransactionLimits = {
+  commands: 1 << 20,
+  bytes: 256 << 20,
+  refusal: fault('LIMIT', `a transaction has at most 1048576 commands and 256 MiB ${OR_LESS}`),
+};
+
+/**
+ * The limits below feature version 4 of the cluster, where each word of a transaction goes to the owner as a separate
+ * argument.
+ */
+export const EARLIER_TRANSACTION_LIMITS: TransactionLimits = {
+  commands: 16_384,
+  bytes: 17 << 20,
+  refusal: fault(
+    'LIMIT',
+    'a transaction has at most 16384 commands and 16 MiB until the upgrade is finished',
+  ),
+};
+
+/** Short commands of this size take about a mebibyte of the heap. */
+const MEASURED_STEP_BYTES = 256 << 10;
+
+const NOTHING: readonly Queued[] = [];
+
+const reply = (what: Reply): Step => ({ kind: 'reply', reply: what });
+
+export class Transaction {
+  readonly watching = new Watching();
+  /** Whether the user has lost permission for a command since it was queued. */
+  hasDenied = false;
+  readonly #partitions: () => number;
+  readonly #limits: () => TransactionLimits;
+  #commands: Queued[] | undefined;
+  #packer = new Packer();
+  #bytes = 0;
+  /** The error, once the transaction has exceeded its limits. Its commands are then dropped. */
+  #tooLong: Failure | undefined;
+  #isBroken = false;
+  /** The database that a queued command has selected. */
+  #selected: number | undefined;
+  /** The slot of the first key, watched ones included. */
+  #slot: Slot | undefined;
+  #isWatchLost = false;
+
+  /** `partitions` returns the cluster's partition count, as far as it is known. */
+  constructor(partitions: () => number = () => SLOTS, limits = (): TransactionLimits => TRANSACTION_LIMITS) {
+    this.#partitions = partitions;
+    this.#limits = limits;
+  }
+
+  /** Whether the client has sent MULTI, and its commands are queued. */
+  get isOpen(): boolean {
+    return this.#commands !== undefined;
+  }
+
+  get queued(): readonly Queued[] {
+    return this.#commands ?? NOTHING;
+  }
+
+  /** The bytes that the queued commands take. */
+  get weight(): number {
+    return this.#bytes + COMMAND_BYTES * this.queued.length;
+  }
+
+  /** Whether this command must be passed to `take`. */
+  concerns({ kind, name }: CommandSpec): boolean {
+    return this.isOpen || kind === 'transaction' || name === 'reset';
+  }
+
+  /**
+   * Handles a command. Returns undefined if it is unrelated to transactions and should run as usual. `number` is a
+   * fresh id, used if the command is WATCH. `refusalOf` returns an error if a slot's commands cannot be queued here.
+   */
+  take(
+    taken: Taken,
+    number: number,
+    refusalOf: (slot: Slot) => Failure | undefined = () => undefined,
+  ): Step | undefined {
+    const { spec } = taken;
+    const isRefused = this.#isOpen && specIn(spec, taken.args).flags.includes('no_multi');
+    if (spec.kind === 'transaction' && !isRefused) return this.#control(taken, number);
+    if (spec.name === 'reset') this.#clear();
+    if (!this.#isOpen || spec.name === 'quit') return undefined;
+    const refusal = isRefused
+      ? notInTransaction(nameOf(spec, taken.args))
+      : (this.#refusalOf(taken) ?? (this.#slot === undefined ? undefined : refusalOf(this.#slot)));
+    if (refusal === undefined) return reply(this.#queue(taken));
+    this.spoil();
+    return reply(refusal);
+  }
+
+  /** A command was refused. If a transaction is open, its EXEC will fail. */
+  spoil(): void {
+    this.#isBroken = this.#isOpen;
+  }
+
+  /** Ends a transaction whose EXEC was refused. */
+  discard(): void {
+    this.#clear();
+  }
+
+  /** The owner's reply to a WATCH. */
+  onWatched(number: number, theirs: Reply): Reply {
+    this.watching.onAnswered(number, theirs instanceof Failure);
+    return theirs;
+  }
+
+  /** Makes the next EXEC do nothing, because the client's watches may have been lost. */
+  loseWatches(): void {
+    this.#isWatchLost ||= this.watching.size > 0;
+  }
+
+  /** Whether commands are being queued: after MULTI and before its end. */
+  get #isOpen(): boolean {
+    return this.#commands !== undefined;
+  }
+
+  #control(taken: Taken, number: number): Step {
+    switch (taken.spec.name) {
+      case 'multi':
+        this.#commands = [];
+        return reply(OK);
+      case 'discard':
+        if (!this.#isOpen) return reply(discardAlone);
+        this.#clear();
+        return reply(OK);
+      case 'exec':
+        return this.#execute();
+      case 'watch':
+        return this.#watch(taken, number);
+      default:
+        if (this.#isOpen) return reply(this.#queue(taken));
+        this.#clear();
+        return reply(OK);
+    }
+  }
+
+  #queue({ spec, args, database = 0, selects }: Taken): Reply {
+    const before = this.#bytes;
+    this.#bytes += packedBytesOf(args);
+    if (this.#tooLong === undefined && !this.#hasRoomSince(before)) this.#refuseForMemory();
+    const { commands, bytes, refusal } = this.#limits();
+    if (
+      this.queued.length >= commands ||
+      this.#bytes > Math.min(bytes, scaledToMemory(TRANSACTION_LIMITS.bytes))
+    )
+      this.#tooLong = refusal;
+    if (this.#tooLong !== undefined) {
+      this.spoil();
+      this.#drop([]);
+      return this.#tooLong;
+    }
+    this.#commands?.push(this.#packer.pack({ spec, args, database: this.#selected ?? database }));
+    this.#selected = selects ?? this.#selected;
+    return QUEUED;
+  }
+
+  /** Measures the memory whenever the transaction has grown by another `MEASURED_STEP_BYTES`. It is copied once more. */
+  #hasRoomSince(before: number): boolean {
+    const isDue = Math.floor(before / MEASURED_STEP_BYTES) < Math.floor(this.#bytes / MEASURED_STEP_BYTES);
+    return !isDue || hasRoom(this.#bytes);
+  }
+
+  #refuseForMemory(): void {
+    this.#drop([]);
+    this.#tooLong = memoryFailure();
+  }
+
+  #drop(instead: Queued[] | undefined): void {
+    this.#commands = instead;
+    this.#packer = new Packer();
+    this.#bytes = 0;
+  }
+
+  /** Forgets the queued commands and the watched keys. */
+  #clear(): void {
+    this.hasDenied = false;
+    this.#drop(undefined);
+    this.#tooLong = undefined;
+    this.#isBroken = false;
+    this.#selected = undefined;
+    this.#slot = undefined;
+    this.#isWatchLost = false;
+    this.watching.end();
+  }
+
+  #refusalOf({ spec, args, keys }: Taken): Failure | undefined {
+    const isSpread = spec.kind === 'ring' && (runOf(spec) === undefined || this.#partitions() > 1);
+    if (isSpread) return new Failure(`ERR '${spec.name}' cannot be part of a transaction`);
+    return isOnKeys({ spec, args }) ? this.#claim(keys ?? keysOf(spec, args)) : undefined;
+  }
+
+  #claim(keys: readonly Key[]): Failure | undefined {
+    const partitions = this.#partitions();
+    const slot = slotOfKeys(keys, partitions);
+    if (slot === undefined || slot instanceof Failure) return slot;
+    this.#slot ??= slot;
+    return areTogether(slot, this.#slot, partitions) ? undefined : crossSlot;
+  }
+
+  #watch({ spec, args, database = 0 }: Taken, number: number): Step {
+    const keys = keysIn(database, keysOf(spec, args));
+    const slotBefore = this.#slot;
+    const refusal = this.#claim(keys);
+    if (refusal !== undefined || this.#slot === undefined) return reply(refusal ?? crossSlot);
+    const isNew = this.watching.add(keys, number, this.#slot);
+    if (isNew instanceof Failure) {
+      // A pipelining client does not wait for this reply, so its EXEC must not run unguarded.
+      this.#isWatchLost = true;
+      this.#slot = slotBefore;
+      return reply(isNew);
+    }
+    if (!isNew) return reply(OK);
+    return { kind: 'watch', watch: number, slot: this.#slot, database, keys: args.slice(1) };
+  }
+
+  #execute(): Step {
+    const commands = this.#commands;
+    const slot = this.#slot;
+    const isBroken = this.#isBroken;
+    const isLost = this.#isWatchLost;
+    // As in Redis, an EXEC without MULTI leaves the keys watched.
+    if (commands === undefined) return reply(execAlone);
+    const watches = isBroken || isLost ? [] : this.watching.take();
+    this.#clear();
+    if (isBroken) return reply(aborted);
+    if (isLost) return reply(NO_LIST);
+    const onKeys = commands.filter(isOnKeys);
+    if (onKeys.length === 0 && slot === undefined) return { kind: 'alone', all: commands };
+    const all = onKeys.length === commands.length ? {} : { all: commands };
+    return { kind: 'execute', slot: slot ?? ANY_SLOT, commands: onKeys, watches, ...all };
+  }
+}
+
+/**
+ * Whether the command runs at the owner. Decoding a queued command's arguments is costly, so that is done only if they
+ * matter.
+ */
+export function isOnKeys(command: Queued): boolean {
+  noteProgress();
+  const { spec } = command;
+  return runOf(spec) !== undefined && !(spec.subcommands !== undefined && isKeyless(spec, command.args));
+}
+
+/**
+ * The reply to an EXEC that includes keyless commands. `theirs` has the owner's replies to the commands on keys. The
+ * keyless commands run now, and their replies are interleaved. If the owner aborted the transaction, they are skipped.
+ */
+export function answerOfAll(
+  all: readonly Queued[],
+  theirs: Reply,
+  answer: (command: Queued) => Reply,
+): Reply {
+  if (!isList(theirs)) return theirs;
+  const answers = theirs.values();
+  const keyless = new KeylessReplies();
+  return all.map((command) => {
+    if (isOnKeys(command)) return answers.next().value;
+    const own = command.spec.name === 'unwatch' ? OK : answer(command);
+    return keyless.failureFor(weightOf(own)) ?? own;
+  });
+}

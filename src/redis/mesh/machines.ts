@@ -1,0 +1,209 @@
+/**
+ * Requests ("questions") and notifications between servers ("machines") that act as one Redis, for commands such as
+ * CLIENT LIST. They are sent as *items* (a kind, a name and a value) over the mesh, the direct pub/sub links between
+ * all servers (protocol, M6). In a *full sync*, a server sends all its shared state to a peer.
+ *
+ *     ask ─► every machine that may have clients ─┬─ it answers
+ *                                                 ├─ it is dead, or of an earlier version ─► it is skipped
+ *                                                 └─ the time is over ─────────────────────► it is named as silent
+ *
+ * | item | name | value |
+ * | --- | --- | --- |
+ * | `clients` | | empty. Sent with each full sync: the sender takes part, and any earlier state about it is void |
+ * | `question` | a number | words, in RESP |
+ * | `answer` | that number | a reply, in RESP |
+ * | `part` | | the beginning of the next value, which is too long for one item |
+ *
+ * This file does not interpret questions or other items.
+ */
+import { addTo } from '../../common/util/add-to.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { isList, type Reply } from '../../common/reply.ts';
+import type { Clock } from '../../common/runner.ts';
+import { decodeReply } from '../resp/scanner.ts';
+import { encodeReply } from '../resp/writer.ts';
+import { type Item, itemOf, numberIn } from './frames.ts';
+import type { Mesh } from './mesh.ts';
+
+/** Long values are split into parts of this size, because a mesh link has the same argument limit as a client. */
+const PART_BYTES = 1 << 20;
+
+/**
+ * The unsent bytes above which a machine gets no optional items, since the mesh drops a peer that is too far behind.
+ */
+const CONGESTED_BYTES = 32 << 20;
+
+/** An answer below this size is sent even to a congested machine. */
+const SHORT_BYTES = 1_024;
+
+const UNKNOWN = 'the other machines';
+
+/** The local handler of other servers' requests and notifications. */
+export interface Participant {
+  /** The items that bring a machine up to date if it may have missed some. */
+  allShared(): readonly Item[];
+  /** Answers another server's request by calling `then` once, possibly asynchronously. */
+  answer(words: readonly Buffer[], machine: string, then: (answer: Reply) => void): void;
+  heard(item: Item, machine: string): void;
+  /** Items to or from this machine may have been lost. */
+  lost(machine: string): void;
+}
+
+export interface Question {
+  readonly words: readonly Buffer[];
+  readonly waitMs: number;
+  /** Whether this answer settles the request, so that the remaining answers need not be awaited. */
+  readonly isConclusive?: (answer: Reply) => boolean;
+  /** Whether to skip servers that have not answered since an earlier request timed out. */
+  readonly skipsLate?: boolean;
+  /** Called with each answer as it arrives, before any later item from that machine. */
+  readonly onAnswer?: (answer: Reply, machine: string) => void;
+}
+
+export interface Outcome {
+  readonly answers: readonly Reply[];
+  /** The display names of the machines that may be alive and have not answered. */
+  readonly silent: readonly string[];
+}
+
+interface Open {
+  readonly question: Question;
+  readonly awaited: Set<string>;
+  readonly answers: Reply[];
+  readonly then: (outcome: Outcome) => void;
+  readonly cancel: () => void;
+}
+
+export class Machines {
+  readonly #mesh: Mesh;
+  readonly after: Clock['after'];
+  #participant: Participant | undefined;
+  /** The machines that have sent a `clients` item, and have not been dropped. */
+  readonly #known = new Set<string>();
+  readonly #late = new Set<string>();
+  readonly #parts = new Map<string, Buffer[]>();
+  /** The pending requests, by number. Each blocks a client, so there are no more of them than clients. */
+  readonly #open = new Map<number, Open>();
+  #number = 0;
+
+  constructor(mesh: Mesh, after: Clock['after']) {
+    this.#mesh = mesh;
+    this.after = after;
+  }
+
+  /** The items to send to a newly connected peer. */
+  get items(): readonly Item[] {
+    return this.#participant === undefined ? [] : [itemOf('clients'), ...this.#participant.allShared()];
+  }
+
+  join(participant: Participant): void {
+    this.#participant = participant;
+    for (const item of this.items) this.#mesh.share(item);
+  }
+
+  /** Sends a request to all other servers. `then` is called once with the outcome, possibly synchronously. */
+  ask(question: Question, then: (outcome: Outcome) => void): void {
+    if (!this.#mesh.hasList) return then({ answers: [], silent: [UNKNOWN] });
+    const asked = this.#candidates.filter((name) => question.skipsLate !== true || !this.#late.has(name));
+    if (asked.length === 0) return then({ answers: [], silent: [] });
+    const number = (this.#number += 1);
+    const cancel = this.after(question.waitMs, () => this.#giveUp(number));
+    this.#open.set(number, { question, awaited: new Set(asked), answers: [], then, cancel });
+    const item = { ...itemOf('question', `${number}`), value: encodeReply(question.words, 2) };
+    for (const name of asked) if (!this.isCongested(name)) this.tell(name, item);
+  }
+
+  tell(machine: string, { kind, name, value }: Item): void {
+    let at = 0;
+    for (; value.length - at > PART_BYTES; at += PART_BYTES)
+      this.#mesh.tell(machine, { kind: 'part', name: EMPTY, value: value.subarray(at, at + PART_BYTES) });
+    this.#mesh.tell(machine, { kind, name, value: value.subarray(at) });
+  }
+
+  /** Sends an optional item to all machines, except those that are far behind. */
+  tellAll(item: Item): void {
+    for (const machine of this.#mesh.peers) if (!this.isCongested(machine)) this.tell(machine, item);
+  }
+
+  isCongested(machine: string): boolean {
+    return this.#mesh.backlogOf(machine) > CONGESTED_BYTES;
+  }
+
+  heard(last: Item, machine: string): void {
+    if (this.#participant === undefined) return;
+    if (last.kind === 'part') return addTo(this.#parts, machine, last.value);
+    if (last.kind === 'clients') return this.#onGreeting(machine);
+    const parts = this.#parts.get(machine);
+    this.#parts.delete(machine);
+    const item = parts === undefined ? last : { ...last, value: Buffer.concat([...parts, last.value]) };
+    if (item.kind === 'question') this.#onQuestion(item, machine);
+    else if (item.kind === 'answer') this.#onAnswer(item, machine);
+    else this.#participant.heard(item, machine);
+  }
+
+  /** To be called when machines may have joined or left. */
+  review(): void {
+    const present = this.#mesh.peers;
+    const candidates = this.#candidates;
+    for (const name of this.#known) if (!present.includes(name)) this.#forget(name);
+    for (const name of this.#late) if (!candidates.includes(name)) this.#late.delete(name);
+    for (const [number, { awaited }] of this.#open) {
+      for (const name of awaited) if (!candidates.includes(name)) awaited.delete(name);
+      if (awaited.size === 0) this.#close(number);
+    }
+  }
+
+  /** The servers to ask. Includes those whose initial sync is unfinished, since they may turn out to take part. */
+  get #candidates(): readonly string[] {
+    return this.#mesh.living.filter((name) => this.#known.has(name) || !this.#mesh.hasTableOf(name));
+  }
+
+  #onGreeting(machine: string): void {
+    this.#forget(machine);
+    this.#known.add(machine);
+    this.#late.delete(machine);
+  }
+
+  #forget(machine: string): void {
+    this.#parts.delete(machine);
+    if (this.#known.delete(machine)) this.#participant?.lost(machine);
+  }
+
+  #onQuestion({ name, value }: Item, machine: string): void {
+    const words = decodeReply(value);
+    if (!isList(words) || !words.every((word) => Buffer.isBuffer(word))) return;
+    this.#participant?.answer(words, machine, (reply) => {
+      const answer = encodeReply(reply, 2);
+      if (answer.length < SHORT_BYTES || !this.isCongested(machine))
+        this.tell(machine, { kind: 'answer', name, value: answer });
+    });
+  }
+
+  #onAnswer({ name, value }: Item, machine: string): void {
+    this.#late.delete(machine);
+    const number = numberIn(name) ?? 0;
+    const open = this.#open.get(number);
+    if (open?.awaited.delete(machine) !== true) return;
+    const answer = decodeReply(value);
+    open.answers.push(answer);
+    open.question.onAnswer?.(answer, machine);
+    if (open.question.isConclusive?.(answer) === true) open.awaited.clear();
+    if (open.awaited.size === 0) this.#close(number);
+  }
+
+  #giveUp(number: number): void {
+    for (const name of this.#open.get(number)?.awaited ?? []) this.#late.add(name);
+    this.#close(number, true);
+  }
+
+  #close(number: number, isLate = false): void {
+    const open = this.#open.get(number);
+    if (open === undefined) return;
+    this.#open.delete(number);
+    if (!isLate) open.cancel();
+    open.then({ answers: open.answers, silent: Array.from(open.awaited, slaveIn) });
+  }
+}
+
+/** Extracts the slave's id from a mesh name, which also has the nonce of the slave's current run. */
+export const slaveIn = (name: string): string => name.replace(/\/[^/]*$/, '');

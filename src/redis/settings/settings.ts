@@ -1,0 +1,320 @@
+/**
+ * One server's settings, for CONFIG GET and SET. The sources of a value, in order of precedence:
+ *
+ *     CONFIG SET at any server (`mesh/shared-settings.ts`) ─► config file and command line ─► defaults
+ *
+ * `maxmemory` and its policy are stored in the cluster's metadata. `requirepass` is a password of the user `default`.
+ *
+ * Invariant: memory is bounded, since only known settings are stored, and each value is a number or a few words.
+ */
+import { echoing, syntaxError, textOf } from '../resp/errors.ts';
+import { matchesExactly } from '../../common/glob/glob.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { Failure, OK, type Reply } from '../../common/reply.ts';
+import { type Maxmemory, type MaxmemoryChange, NO_MAXMEMORY, POLICIES } from '../../common/maxmemory.ts';
+import type { SearchSettings } from '../keyspace/configured.ts';
+import { namesWith, type Setting, SETTINGS } from './all-settings.ts';
+import { KnownPasswords, REQUIREPASS } from './known-passwords.ts';
+import { type Named, Rewrites } from './rewrites.ts';
+import type { ParsedValue, Reader } from './setting-values.ts';
+import { atStartOnly, elsewhere, hidden, otherNames, ZONE } from './settings-table.ts';
+import { EVENTS, OUTPUT_LIMITS, tuned, type Tuning, tuningOf } from './tuning.ts';
+import { mergedOutputLimits } from './tuning-values.ts';
+
+const presets = [...SETTINGS].map(([name, { preset }]): Named => [name, preset]);
+
+/** A setting that only this server knows, such as `port`, cannot be set. */
+const settingOf = (name: string): Setting => SETTINGS.get(name) ?? { preset: '', lifetime: 'fixed' };
+
+const tunedReaders: ReadonlyMap<string, Reader> = new Map(tuned.map(([name, , read]) => [name, read]));
+
+/** The parser of a setting in `tuning.ts`; undefined for any other name. */
+export const tunedReaderOf = (name: string): Reader | undefined => tunedReaders.get(firstNameOf(name));
+
+export const OF_CLUSTER = namesWith('until-edited');
+
+/** Settings that clients may never change, since that would let them have a file written anywhere. */
+const PROTECTED: readonly string[] = ['dir', 'dbfilename'];
+
+const IMMUTABLE = "can't set immutable config";
+
+const failed = (name: string, why: string): Failure =>
+  echoing(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${why}`);
+
+/** A setting that takes effect when it is set. Both functions get the value in its normal form. */
+export interface Live {
+  /** Absent if the setting takes effect through `tuning`. */
+  readonly apply?: (value: string) => void;
+  readonly refusalOf?: (value: string) => string | undefined;
+}
+
+/** The default values and live settings that `piazza-server` adds, based on its `redis.conf`. */
+interface TakenOver {
+  readonly facts: readonly Named[];
+  readonly live: Readonly<Record<string, Live>>;
+}
+
+export class Settings {
+  /** Called when a local client has changed a setting, to broadcast the change to all servers. */
+  onSet: (name: string, value: string) => void = () => undefined;
+  tuning: Tuning;
+  /** The path of this server's `redis.conf`; empty if it has none. */
+  filePath = '';
+  /** The `maxmemory` and policy that the cluster announced last. */
+  maxmemory = NO_MAXMEMORY;
+  readonly passwords = new KnownPasswords();
+  readonly rewrites = new Rewrites((values) => {
+    this.startWith(values);
+    this.noteRewritten(values);
+  });
+  /** Asks the leader to change `maxmemory`; `then` gets the refusal, if any. Undefined where no leader can be asked. */
+  changeMaxmemory:
+    ((change: MaxmemoryChange, by: string, then: (refusal: string | undefined) => void) => void) | undefined;
+  /** What FT.CONFIG SET has stored, as far as this server has a replica of it. */
+  storedSearch: () => Partial<SearchSettings> = () => ({});
+  /** This server's defaults, which apply unless a value is given or set. */
+  readonly #facts: Map<string, string>;
+  #live: TakenOver['live'] | undefined;
+  /** The values given by the configuration file and the command line. */
+  readonly #given = new Map<string, string>();
+  /** The values set by clients. */
+  readonly #kept = new Map<string, string>();
+  /** The names of the settings that clients set before a CONFIG REWRITE, perhaps before a restart of all servers. */
+  readonly #rewritten = new Set<string>();
+  /** Values set at other servers, which this server can apply only once `takeOver` has registered their handlers. */
+  readonly #postponed = new Map<string, string>();
+  readonly #followers: ((tuning: Tuning) => void)[] = [];
+
+  /** `own`: this server's own settings, and its overrides of the table. Names are in lower case. */
+  constructor(own: readonly Named[] = []) {
+    this.#facts = new Map([...presets, ...own]);
+    this.tuning = this.#tuningNow();
+  }
+
+  /** Calls `follower` with the parsed settings (the tuning) now, and again whenever a setting may have changed. */
+  follow(follower: (tuning: Tuning) => void): void {
+    this.#followers.push(follower);
+    follower(this.tuning);
+  }
+
+  takeOver({ facts, live }: TakenOver): void {
+    for (const [name, value] of facts) this.#facts.set(name, value);
+    this.#live = live;
+    for (const [name, value] of this.#postponed) this.learn(name, value);
+    this.#postponed.clear();
+    this.#retune();
+  }
+
+  /** Whether `CONFIG SET requirepass` changes the password of the user `default`. */
+  get takesPassword(): boolean {
+    return this.#live !== undefined;
+  }
+
+  /** `notify-keyspace-events`, such as `AKE`; undefined if it was never set. */
+  get wantedEvents(): string | undefined {
+    return this.#kept.get(EVENTS) ?? this.#given.get(EVENTS);
+  }
+
+  /** The names of the settings that clients have set. */
+  get changedNames(): Iterable<string> {
+    return this.#kept.keys();
+  }
+
+  /** Remembers the plaintext of a password that a client is about to set for the user `default`. */
+  notePassword(password: string): void {
+    if (this.passwords.note(password) && this.passwords.areShared) this.onSet(REQUIREPASS, password);
+  }
+
+  /** `tcp-keepalive`, in ms. 0 disables keepalive probes. */
+  get keepAliveMs(): number {
+    return Number(this.shownOf('tcp-keepalive')) * 1_000;
+  }
+
+  /** This server's availability zone; empty if it has none. */
+  get zone(): string {
+    return this.shownOf(ZONE);
+  }
+
+  /** All settings whose names match one of these patterns, sorted. */
+  matching(patterns: readonly string[]): readonly Named[] {
+    const wanted = new Set(patterns.map((pattern) => pattern.toLowerCase()));
+    const globs = [...wanted].filter((pattern) => /[*?[\\]/.test(pattern));
+    const isWanted = (name: string): boolean => {
+      noteProgress();
+      return wanted.has(name) || (!hidden.includes(name) && globs.some((glob) => matchesExactly(glob, name)));
+    };
+    return [...new Set([...this.#facts.keys(), ...otherNames.keys()])]
+      .filter(isWanted)
+      .sort()
+      .map((name) => [name, this.shownOf(firstNameOf(name))]);
+  }
+
+  /** Applies all `name value` pairs atomically, or returns the first error. */
+  set(words: readonly Buffer[]): Reply {
+    const taken = this.#readAll(words, []);
+    if (taken instanceof Failure) return taken;
+    this.#keep(taken);
+    return OK;
+  }
+
+  /**
+   * Splits `name value …` into a change of the cluster's `maxmemory` or policy, and a function that sets the rest.
+   * Undefined if neither would change.
+   */
+  maxmemoryChangeIn(
+    words: readonly Buffer[],
+  ): { readonly change: MaxmemoryChange; readonly setOthers: () => void } | Failure | undefined {
+    const taken = this.#readAll(words, OF_CLUSTER);
+    if (taken instanceof Failure) return taken;
+    if (OF_CLUSTER.every((name) => !taken.has(name) || taken.get(name) === this.shownOf(name)))
+      return undefined;
+    const [bytes, policy] = OF_CLUSTER.map((name) => taken.get(name));
+    const change = {
+      bytes: bytes === undefined ? undefined : Math.min(Number(bytes), Number.MAX_SAFE_INTEGER),
+      policy: POLICIES.find((one) => one === policy),
+    };
+    return { change, setOthers: () => this.#keep(taken) };
+  }
+
+  learnMaxmemory({ bytes, policy }: Maxmemory = NO_MAXMEMORY): void {
+    this.maxmemory = { bytes, policy };
+    this.#facts.set('maxmemory', `${bytes}`).set('maxmemory-policy', policy);
+    this.#retune();
+  }
+
+  /** The values in their normal form, or the first error. The settings named in `free` accept any valid value. */
+  #readAll(words: readonly Buffer[], free: readonly string[]): ReadonlyMap<string, string> | Failure {
+    if (words.length % 2 !== 0) return syntaxError;
+    const names = words.filter((_, index) => index % 2 === 0).map(textOf);
+    const refusal = this.#refusalOf(names);
+    if (refusal !== undefined) return refusal;
+    const taken = new Map<string, string>();
+    for (const [index, name] of names.map((typed) => typed.toLowerCase()).entries()) {
+      const found = this.#read(firstNameOf(name), words[2 * index + 1] ?? EMPTY, free.includes(name));
+      if ('why' in found) return failed(name, found.why);
+      taken.set(firstNameOf(name), found.value);
+    }
+    return taken;
+  }
+
+  #keep(taken: ReadonlyMap<string, string>): void {
+    for (const [name, value] of taken) {
+      if (settingOf(name).lifetime !== 'while-running') continue;
+      this.#put(this.#kept, name, value);
+      this.onSet(name, this.shownOf(name));
+    }
+  }
+
+  /** Applies values from the config file or command line. Values set by clients, on any server, take precedence. */
+  startWith(given: readonly Named[]): void {
+    for (const [name, value] of normalFormsOf(given))
+      if (this.takes(name, value)) this.#put(this.#given, name, value);
+  }
+
+  /** Marks settings as written by CONFIG REWRITE, so that they count as set by a client (M8). */
+  noteRewritten(values: readonly Named[]): void {
+    for (const [name] of normalFormsOf(values)) this.#rewritten.add(name);
+    this.#retune();
+  }
+
+  /** Applies a CONFIG SET made on another server. Returns false if the name or value is not valid here. */
+  learn(typed: string, text: string): boolean {
+    if (typed === REQUIREPASS) return this.passwords.note(text);
+    const [found] = normalFormsOf([[typed, text]]);
+    if (found === undefined) return false;
+    this.#postponed.delete(found[0]);
+    if (this.takes(...found)) this.#put(this.#kept, ...found);
+    else this.#postponed.set(...found);
+    return true;
+  }
+
+  /** Whether this server can apply the given normalised value. */
+  takes(name: string, value: string): boolean {
+    return this.#live?.[name] !== undefined || 'value' in this.#read(name, Buffer.from(value), false);
+  }
+
+  #put(values: Map<string, string>, name: string, value: string): void {
+    const before = values.get(name) ?? this.#given.get(name) ?? this.#facts.get(name) ?? '';
+    values.set(name, name === OUTPUT_LIMITS ? mergedOutputLimits(before, value) : value);
+    this.#live?.[name]?.apply?.(this.shownOf(name));
+    this.#retune();
+  }
+
+  /** Returns the tuning that would be in force if clients had set only these values. */
+  tuningWith(values: readonly Named[]): Tuning {
+    const wanted = new Map(values);
+    return tuningOf(
+      (name) => wanted.get(name) ?? this.#given.get(name) ?? this.#facts.get(name) ?? '',
+      (name) => wanted.has(name),
+    );
+  }
+
+  #tuningNow(): Tuning {
+    // Only `piazza-server` counts a value as set by a client. The other programs accept a setting such as
+    // `min-replicas-to-write` only for compatibility, with a value that must change nothing.
+    const isSet = (name: string): boolean =>
+      this.#live !== undefined && (this.#kept.has(name) || this.#rewritten.has(name));
+    return tuningOf((name) => this.shownOf(name), isSet);
+  }
+
+  #retune(): void {
+    this.tuning = this.#tuningNow();
+    for (const follower of this.#followers) follower(this.tuning);
+  }
+
+  /** The current value of a setting, in its normal form. */
+  shownOf(name: string): string {
+    return this.#kept.get(name) ?? this.#given.get(name) ?? this.#facts.get(name) ?? '';
+  }
+
+  /** The error if one of these settings cannot be set at all. */
+  #refusalOf(names: readonly string[]): Failure | undefined {
+    const seen = new Set<string>();
+    for (const typed of names) {
+      const name = typed.toLowerCase();
+      const first = firstNameOf(name);
+      const reason = elsewhere.get(first);
+      if (reason !== undefined) return failed(name, reason);
+      if (!this.#facts.has(first))
+        return echoing(`ERR Unknown option or number of arguments for CONFIG SET - '${typed}'`);
+      if (PROTECTED.includes(first)) return failed(name, "can't set protected config");
+      if (atStartOnly.includes(first)) return failed(name, IMMUTABLE);
+      if (seen.has(name)) return failed(name, 'duplicate parameter');
+      seen.add(name);
+    }
+    return undefined;
+  }
+
+  /** The value in its normal form, or the reason for rejecting it. */
+  #read(name: string, bytes: Buffer, isFree: boolean): ParsedValue {
+    const { read, refusal, less = [] } = settingOf(name);
+    if (read === undefined) return unchanged(this.shownOf(name), bytes);
+    const found = read(bytes);
+    if ('why' in found || refusal === undefined || isFree) return found;
+    const live = this.#live?.[name];
+    if (live !== undefined) {
+      const why = live.refusalOf?.(found.value);
+      return why === undefined ? found : { why };
+    }
+    const isSo = found.value === this.#facts.get(name) || less.includes(found.value);
+    return isSo ? found : { why: refusal };
+  }
+}
+
+/** Accepts only the current value of a setting that cannot change. */
+const unchanged = (value: string, bytes: Buffer): ParsedValue =>
+  bytes.equals(Buffer.from(value)) ? { value } : { why: IMMUTABLE };
+
+export const firstNameOf = (name: string): string => otherNames.get(name) ?? name;
+
+/**
+ * Resolves aliases and normalises values. Drops settings that cannot be set, belong to the cluster, or have an invalid
+ * value.
+ */
+export const normalFormsOf = (all: readonly Named[]): readonly Named[] =>
+  all.flatMap(([typed, text]) => {
+    const name = firstNameOf(typed);
+    const found = settingOf(name).read?.(Buffer.from(text, 'latin1'));
+    return found === undefined || 'why' in found || OF_CLUSTER.includes(name) ? [] : [[name, found.value]];
+  });

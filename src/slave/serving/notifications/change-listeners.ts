@@ -1,0 +1,105 @@
+/**
+ * Notifies gateways of changed keys: either all keys, or those that their clients block on (`gateway/change-feed.ts`).
+ */
+import { isSwap } from '../../../redis/keyspace/database-map.ts';
+import { DATABASES_MAX, key, keyIn } from '../../../common/ids.ts';
+import { isReport, type KeyChange } from '../../../common/key-change.ts';
+import { isMarkOf } from '../../../common/mark.ts';
+import { Failure, type Reply, Simple } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
+import { databaseFrom } from '../../../redis/keyspace/database.ts';
+import { isWord } from '../../../redis/resp/parse/word.ts';
+import { encodeReply } from '../../../redis/resp/writer.ts';
+import { weightOfKey, wordsOfChanges } from '../../../redis/frontend/pubsub/relayed.ts';
+
+interface Link {
+  push(bytes: Buffer): void;
+}
+
+interface Subscriptions {
+  readonly keys: KeyMap<true>;
+  bytes: number;
+}
+
+/** The memory limit for a link's subscribed keys. Beyond it, the link is notified of all changes. */
+const BYTES_MAX = 64 << 20;
+
+const LOOKS: ReadonlySet<string | undefined> = new Set(['keymiss', 'new']);
+
+const BLOCKED = new Simple('BLOCKED');
+
+export class ChangeListeners {
+  /**
+   * The links that want all changes, each with the name by which its gateway tags (marks) commands for CLIENT TRACKING.
+   * Gateways of older versions have no name.
+   */
+  readonly #ofAll = new Map<Link, string | undefined>();
+  readonly #ofKeys = new Map<Link, Subscriptions>();
+
+  get wantAll(): boolean {
+    return this.#ofAll.size > 0;
+  }
+
+  get wantSome(): boolean {
+    return this.#ofKeys.size > 0;
+  }
+
+  /** `PIAZZA CHANGES ON [name] | OFF` */
+  listen(link: Link, [word = EMPTY, name]: readonly Buffer[]): Reply {
+    const isWanted = isWord(word, 'on');
+    if (isWanted) this.#ofAll.set(link, name?.toString('latin1'));
+    else this.#ofAll.delete(link);
+    return new Simple(isWanted ? 'ON' : 'OFF');
+  }
+
+  /** `PIAZZA BLOCKED database key …` subscribes to keys. Without arguments, it clears the link's subscriptions. */
+  subscribe(link: Link, words: readonly Buffer[]): Reply {
+    const subscriptions = this.#ofKeys.get(link) ?? { keys: new KeyMap<true>(), bytes: 0 };
+    if (words.length === 0) this.#ofKeys.delete(link);
+    else this.#ofKeys.set(link, subscriptions);
+    for (let at = 0; at < words.length && subscriptions.bytes <= BYTES_MAX; at += 2) {
+      const database = databaseFrom(words[at] ?? EMPTY, DATABASES_MAX);
+      if (database instanceof Failure) return database;
+      const name = keyIn(database, key(words[at + 1] ?? EMPTY));
+      subscriptions.keys.set(name, true);
+      subscriptions.bytes += weightOfKey(name);
+    }
+    return BLOCKED;
+  }
+
+  closed(link: Link): void {
+    this.#ofAll.delete(link);
+    this.#ofKeys.delete(link);
+  }
+
+  tell(changes: readonly KeyChange[]): void {
+    // If no change is marked, all named gateways get the same bytes.
+    const shared = new Map<boolean, Buffer | undefined>();
+    const isMarked = changes.some(({ by }) => by !== undefined);
+    for (const [link, name] of this.#ofAll) {
+      const isNamed = name !== undefined;
+      if (isMarked || !shared.has(isNamed)) shared.set(isNamed, reportOf(changes, name));
+      const bytes = shared.get(isNamed);
+      if (bytes !== undefined) link.push(bytes);
+    }
+    for (const [link, { keys, bytes }] of this.#ofKeys) {
+      if (this.#ofAll.has(link)) continue;
+      const wanted =
+        bytes > BYTES_MAX ? changes : changes.filter((change) => keys.has(change.key) || isSwap(change));
+      const report = reportOf(wanted, undefined);
+      if (report !== undefined) link.push(report);
+    }
+  }
+}
+
+/**
+ * Encodes the changes that concern a gateway, if any. `keymiss` and `new` events are omitted for an older (unnamed)
+ * gateway, which would mistake them for changes.
+ */
+function reportOf(changes: readonly KeyChange[], name: string | undefined): Buffer | undefined {
+  const theirs = changes.filter((change) =>
+    isReport(change) ? isMarkOf(change.by, name) : name !== undefined || !LOOKS.has(change.events[0]),
+  );
+  return theirs.length === 0 ? undefined : encodeReply(wordsOfChanges(theirs, name), 2);
+}

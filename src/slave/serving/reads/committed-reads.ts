@@ -1,0 +1,128 @@
+/**
+ * Reads of committed data, at the owner or at a follower.
+ *
+ * The caller must check that this slave may serve the partition, both before and after the read (P4).
+ */
+import { Interruption } from '../../../redis/frontend/scripting/long-scripts.ts';
+import { WriteSet } from '../../../redis/keyspace/write-set.ts';
+import { DATABASE_MAP_KEY } from '../../../redis/keyspace/database-map.ts';
+import { timeOf } from '../../../redis/keyspace/time.ts';
+import type { Run } from '../../../redis/datatypes/row.ts';
+import { invariant } from '../../../common/invariant.ts';
+import type { Reply } from '../../../common/reply.ts';
+import type { Stamp } from '../../../common/time.ts';
+import { keepsExpired } from '../../../common/move.ts';
+import { countLookups, lookupsFor } from '../../eviction/owners-uses.ts';
+import { TRYAGAIN } from '../../replication/history.ts';
+import { clockOf, type Replica } from '../../replication/replica.ts';
+import type { State, Timed } from '../../state.ts';
+import { databaseMapOf } from '../../tables/tables.ts';
+import { redirect } from '../requests/authority.ts';
+import { refusalAfter } from '../requests/damage-replies.ts';
+import { PartitionReadView } from '../requests/read-view.ts';
+import { newsOf } from '../notifications/command-news.ts';
+import { isLong, announceParts, runInPart } from './long-answers.ts';
+import type { Reading, ClientCommand } from '../requests/request.ts';
+
+/**
+ * Reads directly, bypassing the state machine. Returns `later` if the committed data is not enough, and the read must
+ * be submitted to the state machine. The caller checks `refusalOf` before and after (P4).
+ */
+export function readCommitted(state: State, reading: Reading, at: Timed): Reply | 'later' {
+  const replica = state.replicas[reading.partition];
+  if (replica === undefined) return TRYAGAIN;
+  const { strongReads } = state.host.protocol;
+  if (strongReads?.isCurrent(replica, reading.keys, state.host) === false) return 'later';
+  return awaitsWrites(replica, reading) ? 'later' : readHere(state, replica, reading, at);
+}
+
+/**
+ * Whether a WATCH must wait for uncommitted writes to its keys. A watch notices only writes that are evaluated after
+ * it. So it would miss these writes, although its client could still read the old values (W12).
+ */
+function awaitsWrites({ role, prepared, table }: Replica, { run, keys }: Reading): boolean {
+  if (run.kind !== 'read' || run.awaitsWrites !== true || role.kind !== 'owner') return false;
+  return isWritten(prepared, table, keys);
+}
+
+function isWritten(prepared: Replica['prepared'], table: Replica['table'], keys: Reading['keys']): boolean {
+  const map = databaseMapOf(table);
+  return prepared.has(DATABASE_MAP_KEY) || keys.some((key) => prepared.has(map.storedKey(key)));
+}
+
+/** Like `readCommitted`, but also returns `later` if a long-running script was interrupted, and must be run again. */
+export function readUnlessInterrupted(state: State, reading: Reading, at: Timed): Reply | 'later' {
+  try {
+    return readCommitted(state, reading, at);
+  } catch (error) {
+    if (error instanceof Interruption) return 'later';
+    throw error;
+  }
+}
+
+/**
+ * Reads the locally committed data. An expired key may be reported as gone only once the owner has committed its
+ * removal (W4). An expired hash field may be reported as gone once an entry with that timestamp or a later one is
+ * committed (H1). During an inbound migration from Redis, expired keys and fields are merely hidden (T2).
+ */
+export function readHere(state: State, replica: Replica, reading: Reading, at: Timed): Reply | 'later' {
+  try {
+    return readTable(state, replica, reading, at);
+  } catch (error) {
+    return refusalAfter(state, replica, error);
+  }
+}
+
+function readTable(state: State, replica: Replica, reading: Reading, { now, wall }: Timed): Reply | 'later' {
+  const { partition, slot, database, user } = reading;
+  const isOwner = replica.role.kind === 'owner';
+  const at = isOwner ? ownersTime(replica, { now, wall }) : clockOf(replica, now);
+  const readView = new PartitionReadView(state, replica, timeOf(at, wall), 'committed');
+  const writeSet = new WriteSet(readView, database, user);
+  writeSet.lookups = lookupsFor(state, replica, now, reading);
+  const reply = runInPart(state, writeSet, reading);
+  const isStrong = state.host.protocol.strongReads !== undefined;
+  // Only the declared keys were checked for uncommitted writes, so a read of other keys may be stale (L8).
+  const isAnswered =
+    (isSettled(writeSet, replica) || keepsExpired(state.move)) && !(isStrong && readView.hasStrayed);
+  // Update the keyspace statistics and notifications, unless the read will be evaluated again, which would count it
+  // twice.
+  if (isAnswered || !(isOwner || isStrong)) {
+    countLookups(state, writeSet.lookups);
+    noteNews(state, reading, writeSet);
+  }
+  if (isAnswered) return isLong(writeSet) ? announceParts(state, reading, readView, now) : reply;
+  if (isOwner) return 'later';
+  return isStrong ? redirect(state, partition, slot) : reply;
+}
+
+function noteNews({ host }: State, { partition, args }: Reading, writeSet: WriteSet): void {
+  host.news?.note(partition, undefined, newsOf(writeSet, args, writeSet.changes ?? []));
+}
+
+/** Whether everything that the read treated as expired is gone at every replica. */
+const isSettled = ({ expired, lapsedAt }: WriteSet, { table }: Replica): boolean =>
+  expired.length === 0 && lapsedAt <= table.stamp;
+
+/** The owner's time for expiry: the later of the wall clock and the partition's clock (W4). */
+export function ownersTime(replica: Replica, { now, wall }: Timed): Stamp {
+  const clock = clockOf(replica, now);
+  return wall > clock ? wall : clock;
+}
+
+export const readingOf = ({
+  run,
+  partition,
+  slot,
+  keys,
+  args,
+  database,
+  user,
+  isNoTouch,
+  mark,
+  trace,
+}: ClientCommand): Reading => {
+  invariant(run.kind !== 'write', 'only reads are asked');
+  const asked: Run = run.kind === 'read' ? run : { kind: 'read', read: (_, data) => run.look(data) };
+  return { partition, slot, keys, args, database, user, isNoTouch, mark, trace, run: asked };
+};

@@ -1,0 +1,273 @@
+/**
+ * The read view: a partition's data as a command sees it. Reads normally see only committed data; writes also see
+ * earlier uncommitted writes.
+ *
+ *     write set of a command ─► [uncommitted writes] ─► answer cache ─► committed, in memory ─► store
+ */
+import { DATABASE_MAP_KEY, DatabaseMap } from '../../../redis/keyspace/database-map.ts';
+import { type Feature, supports } from '../../../common/feature-version.ts';
+import { databasesOf } from '../../../redis/keyspace/database.ts';
+import type { EncodingLimits } from '../../../redis/keyspace/encoding-limits.ts';
+import type { Changed, Committed } from '../../../redis/keyspace/entry.ts';
+import type { TypeOfRecord } from '../../../redis/keyspace/stored-type.ts';
+import type { ReadView, Scripts, WriteSet } from '../../../redis/keyspace/write-set.ts';
+import type { Time } from '../../../redis/keyspace/time.ts';
+import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../../common/limits.ts';
+import { DumpedKeys } from '../../../redis/keyspace/dumped-keys.ts';
+import { scriptTimeLimitMsFor } from '../../../common/busy.ts';
+import { isHidden, type Key, databaseOf, INDEXES } from '../../../common/ids.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import type { Prng } from '../../../common/util/prng.ts';
+import type { Failure, Reply } from '../../../common/reply.ts';
+import { partitionOf, slotOf } from '../../../common/slot.ts';
+import type { Stamp } from '../../../common/time.ts';
+import { typeOfRecord } from '../../../redis/datatypes/table.ts';
+import { unlessBroken } from '../../replication/table-damage.ts';
+import type { Replica } from '../../replication/replica.ts';
+import { watchedKeysOf } from '../../replication/role.ts';
+import type { State } from '../../state.ts';
+import { PageReadAhead } from '../../tables/page-read-ahead.ts';
+import type { StoredValue } from '../../tables/record.ts';
+import { checkComplete, databaseMapOf, emptyTable, lookup } from '../../tables/tables.ts';
+import { LayoutCache } from '../../../redis/keyspace/layouts.ts';
+import { isReplaceable } from './damage-replies.ts';
+import { committedOf, storedAt } from '../reads/scan.ts';
+import { runSearchCommand } from '../../../redis/search/commands/commands.ts';
+import { SlaveSearchHost } from '../../search/search-host.ts';
+
+/** A part of a partition's data as it was at one moment. */
+export interface FrozenReadView extends ReadView {
+  /** Releases the snapshot. Call it once, after the last read. */
+  close(): void;
+}
+
+export class PartitionReadView implements ReadView {
+  readonly now: Stamp;
+  readonly aheadMs: number;
+  readonly #state: State;
+  readonly #replica: Replica;
+  readonly #isCommitted: boolean;
+  #ahead: PageReadAhead | undefined;
+  /** Whether a script or a SORT pattern has accessed keys that its command did not declare. */
+  hasStrayed = false;
+  /** The error for a write that needs more space, if any. A script gets it only when it calls such a write command. */
+  refusalToGrow: Failure | undefined = undefined;
+  /** Set during a dry run. Both `random` and `beforeFind` may end the run by throwing a `Refusal`. */
+  dryRun: { readonly random: Prng; beforeFind(key: Key): void } | undefined = undefined;
+
+  constructor(state: State, replica: Replica, { now, aheadMs }: Time, sees: 'committed' | 'everything') {
+    this.now = now;
+    this.aheadMs = aheadMs;
+    this.#state = state;
+    this.#replica = replica;
+    this.#isCommitted = sees === 'committed';
+  }
+
+  get typeOfRecord(): TypeOfRecord {
+    return typeOfRecord;
+  }
+
+  get databases(): number | undefined {
+    const { view } = this.#state;
+    return view && databasesOf(view);
+  }
+
+  get databaseMap(): DatabaseMap {
+    const { prepared, table } = this.#replica;
+    const latest = this.#isCommitted ? undefined : prepared.get(DATABASE_MAP_KEY);
+    return latest === undefined ? databaseMapOf(table) : new DatabaseMap(latest.stored?.value);
+  }
+
+  get holdsAll(): boolean {
+    return this.#state.view?.settings.partitions === 1;
+  }
+
+  get hasStringsOnly(): boolean {
+    const { view } = this.#state;
+    return view !== undefined && !supports(view, 'collections');
+  }
+
+  get hasShortKeysOnly(): boolean {
+    const { view } = this.#state;
+    return view !== undefined && !supports(view, 'long-keys');
+  }
+
+  get writtenBytesMax(): number {
+    const { view } = this.#state;
+    return view === undefined || supports(view, 'large-writes')
+      ? WRITTEN_BYTES_MAX
+      : EARLIER_WRITTEN_BYTES_MAX;
+  }
+
+  get stringBytesMax(): number | undefined {
+    return this.#state.stringBytesMax;
+  }
+
+  get encodingLimits(): EncodingLimits | undefined {
+    return this.#state.encodingLimits;
+  }
+
+  get configured(): ReadView['configured'] {
+    return this.#state.configured;
+  }
+
+  get layouts(): LayoutCache {
+    return (this.#state.layouts ??= new LayoutCache());
+  }
+
+  get recordBytes(): number {
+    const { view, host } = this.#state;
+    return view === undefined || supports(view, 'paged-collections') ? host.limits.recordBytes : Infinity;
+  }
+
+  supports(feature: Feature): boolean {
+    const { view } = this.#state;
+    return view === undefined || supports(view, feature);
+  }
+
+  get wantsChanges(): boolean {
+    return this.#state.host.news !== undefined || watchedKeysOf(this.#replica) !== undefined;
+  }
+
+  get random(): Prng {
+    return this.dryRun?.random ?? this.#state.host.random;
+  }
+
+  get scripts(): Scripts {
+    const { config, view } = this.#state;
+    return config.scripts.within(this.#timeLimitMs, this.refusalToGrow, view?.settings.scriptErrors);
+  }
+
+  search(args: readonly Buffer[], writeSet: WriteSet): Reply {
+    // A dry run only looks for pages to prefetch, and must leave no cursor.
+    if (this.dryRun !== undefined) return undefined;
+    return runSearchCommand(
+      args,
+      writeSet,
+      new SlaveSearchHost(this.#state, this.#replica, this, this.#isCommitted),
+    );
+  }
+
+  timer(): () => boolean {
+    return this.#state.config.scripts.timer(this.#timeLimitMs);
+  }
+
+  get #timeLimitMs(): number {
+    const { config, view } = this.#state;
+    return view?.settings.scriptTimeLimitMs ?? scriptTimeLimitMsFor(config.scripts.long.thresholdMs);
+  }
+
+  find(key: Key): StoredValue | undefined {
+    const { prepared, table } = this.#replica;
+    const latest = this.#isCommitted ? undefined : prepared.get(key);
+    if (latest !== undefined) return latest.stored;
+    if (table.isDamaged) return this.#findInDamaged(key);
+    if (table.search !== undefined && databaseOf(key) === INDEXES) return table.search.catalog.get(key);
+    this.dryRun?.beforeFind(key);
+    const { cache, tables } = this.#state.host;
+    const stored = cache.read(tables, table, key);
+    if (isHidden(key)) (this.#ahead ??= new PageReadAhead(tables)).note(table, key, stored);
+    return stored;
+  }
+
+  /**
+   * The key's current value, against which a small change can be logged as a patch (a diff). Undefined if replicas
+   * might have to read that value from disk to apply the patch.
+   */
+  baseOf(key: Key): Buffer | undefined {
+    const { prepared, table } = this.#replica;
+    const { host } = this.#state;
+    const isInMemory = !host.tables.isLarge || prepared.has(key) || table.memtables.has(key);
+    if (!isInMemory || !this.supports('patches')) return undefined;
+    return unlessBroken(host, table, () => this.find(key))?.value;
+  }
+
+  /**
+   * Reads from a damaged table. That is allowed only if no other replica can take over, since even an intact record may
+   * be outdated. The cache is bypassed, since it may hold a false miss (K3).
+   */
+  #findInDamaged(key: Key): StoredValue | undefined {
+    const { table } = this.#replica;
+    if (isReplaceable(this.#state, this.#replica)) checkComplete(table);
+    return lookup(this.#state.host.tables, table, key);
+  }
+
+  /** A snapshot of these keys and their pages, which stays valid until it is closed. */
+  freeze(named: readonly Key[]): FrozenReadView {
+    const { databaseMap } = this;
+    const keys = named.map((key) => databaseMap.storedKey(key));
+    const { prepared, partition } = this.#replica;
+    const isFlushed = !this.#isCommitted && prepared.hasFlush;
+    const table = isFlushed ? emptyTable(partition) : this.#replica.table;
+    const noted = new Map<Key, StoredValue | undefined>();
+    for (const { key, stored } of table.memtables.hidden()) {
+      noteProgress();
+      noted.set(key, stored);
+    }
+    for (const key of keys) {
+      const held = table.memtables.get(key);
+      if (held !== undefined) noted.set(key, held.stored);
+    }
+    if (!this.#isCommitted)
+      for (const [key, { stored }] of prepared) {
+        noteProgress();
+        if (isHidden(key) || keys.includes(key)) noted.set(key, stored);
+      }
+    // After a flush or a wipe, the store may still hold obsolete records under this table's id. It is ignored until
+    // they are deleted.
+    const store = isFlushed || table.hasLeftovers ? undefined : this.#state.host.tables.snapshot();
+    const ahead = new PageReadAhead(this.#state.host.tables);
+    const { now, aheadMs, random, encodingLimits } = this;
+    return {
+      find(key) {
+        if (noted.has(key)) return noted.get(key);
+        const stored = store && storedAt({ store, id: table.id }, key);
+        if (stored === undefined) checkComplete(table);
+        ahead.note(table, key, stored);
+        return stored;
+      },
+      close: () => store?.close(),
+      databaseMap,
+      encodingLimits,
+      typeOfRecord,
+      now,
+      aheadMs,
+      random,
+    };
+  }
+
+  below(changed: Changed): Committed | undefined {
+    if (!this.holdsAll) return undefined;
+    return this.#isCommitted
+      ? committedOf(this.#state, this.#replica)
+      : latestOf(this.#state, this.#replica, changed);
+  }
+
+  stray(): void {
+    this.hasStrayed = true;
+  }
+
+  dumpedKeys(begins: boolean): DumpedKeys | undefined {
+    const { role } = this.#replica;
+    if (role.kind !== 'owner' || this.dryRun !== undefined) return undefined;
+    if (begins) role.dumpedKeys ??= new DumpedKeys(this.random, this.#state.view?.settings.partitions ?? 1);
+    return role.dumpedKeys;
+  }
+
+  holds(key: Key): boolean {
+    const partitions = this.#state.view?.settings.partitions ?? 1;
+    return partitions === 1 || partitionOf(slotOf(key), partitions) === this.#replica.partition;
+  }
+}
+
+const NOTHING = { databases: () => [], countIn: () => 0, has: () => false, entriesIn: () => [] };
+
+/** Adds the uncommitted writes to `changed`, and returns the committed data that they apply to. */
+export function latestOf(state: State, replica: Replica, changed: Changed): Committed {
+  for (const [key, { stored }] of replica.prepared) {
+    noteProgress();
+    if (!changed.has(key)) changed.set(key, stored);
+  }
+  const committed = committedOf(state, replica);
+  return replica.prepared.hasFlush ? { ...committed, ...NOTHING } : committed;
+}

@@ -1,0 +1,98 @@
+/** A client's request for the state machine: checked, assigned to a partition, and with a ticket for its answer. */
+import type { Mark } from '../../../common/mark.ts';
+import type { Time } from '../../../redis/keyspace/time.ts';
+import type { User } from '../../../redis/keyspace/rights.ts';
+import type { Run } from '../../../redis/commands/registry.ts';
+import type { Key, Partition, Slot } from '../../../common/ids.ts';
+import type { Reply } from '../../../common/reply.ts';
+import type { Once } from '../../log/dedup-table.ts';
+import { slotsOf } from '../../../common/slot.ts';
+import type { Write } from '../../../redis/keyspace/write-set.ts';
+import type { View } from '../../../common/view.ts';
+import type { Waiter } from '../blocking/waiters.ts';
+import type { Sender } from '../links/link-order.ts';
+import type { Trace } from '../../replication/tracing.ts';
+import type { Instant, Stamp } from '../../../common/time.ts';
+
+/** A read of a whole partition, such as a scan, at the given time. */
+export type Look = (time: Time) => Reply;
+
+export interface KeyLocation {
+  readonly partition: Partition;
+  readonly slot: Slot;
+}
+
+/** Identifies a write that the client itself has numbered (`PIAZZA ONCE`), so that a retry is recognised. */
+export interface Own {
+  readonly once: Once;
+  /** The write is not executed after this time. */
+  readonly until: Stamp;
+}
+
+/** A parsed client command, with its execution context. */
+export interface ClientCommand extends KeyLocation {
+  readonly keys: readonly Key[];
+  readonly args: readonly Buffer[];
+  /** The database that the command runs in. The default is 0. */
+  readonly database?: number | undefined;
+  /** The user whose permissions limit the command's scripts. If undefined, they may do everything. */
+  readonly user?: User | undefined;
+  /** `CLIENT NO-TOUCH` */
+  readonly isNoTouch?: boolean | undefined;
+  /** The tag that identifies the command in change notifications (M10). */
+  readonly mark?: Mark | undefined;
+  readonly run: Run | { readonly kind: 'look'; readonly look: Look };
+  /** Whether the command may need more disk space. */
+  readonly grows: boolean;
+  /** Set for a write that its client has numbered, in order to retry it safely. */
+  readonly own?: Own | undefined;
+  /**
+   * Set if this is not a client's command, but a gateway's acknowledgement that it has received the replies to its
+   * writes up to the sequence number `upTo`.
+   */
+  readonly heard?: { readonly by: Sender; readonly upTo: number } | undefined;
+  /** Set for a blocking command: the waiter to queue if the command finds nothing. */
+  readonly waiter?: Waiter | undefined;
+  /** Set if the client has asked for a timing trace. */
+  readonly trace?: Trace | undefined;
+}
+
+/** A request that needs the state machine: a write, or a read that cannot be answered at once. */
+export interface Request extends ClientCommand {
+  readonly ticket: number;
+  /** Identifies the connection. The requests of one connection take effect in order. */
+  readonly from: object;
+  /**
+   * When the request arrived. Its timeout counts from here. If leases have expired, only a confirmation of ownership
+   * requested after this time allows an answer (P4).
+   */
+  readonly at: Instant;
+  /** Whether this is a READONLY client's read, and this slave is a follower that may answer it. */
+  readonly isAtFollower: boolean;
+  /** Set for a write from a gateway, which may resend it. */
+  readonly once?: Once | undefined;
+  /** Whether the request follows an unfinished request of its connection, whose effects it must see. */
+  readonly isBehind: boolean;
+}
+
+/** The parts of a command that are needed to evaluate a read. */
+export interface Reading extends Pick<
+  ClientCommand,
+  'partition' | 'slot' | 'keys' | 'args' | 'database' | 'user' | 'isNoTouch' | 'mark' | 'trace'
+> {
+  readonly run: Run;
+}
+
+/** A write to a partition that names no key, and needs no space. */
+export const partitionWrite = (
+  { view }: { readonly view: View | undefined },
+  partition: Partition,
+  write: Write,
+): ClientCommand => ({
+  partition,
+  slot: slotsOf(partition, view?.settings.partitions ?? 1).first,
+  keys: [],
+  args: [],
+  run: { kind: 'write', write },
+  grows: false,
+});

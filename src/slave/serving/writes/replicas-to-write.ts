@@ -1,0 +1,57 @@
+/**
+ * Redis' `min-replicas-to-write`, when set by `CONFIG SET`. Operators raise it to stop writers, so writes fail at once,
+ * while read-only scripts and transactions still run. A value from a config file or `--min-replicas` makes writes wait
+ * instead (`isShort`).
+ */
+import { fault, noGoodReplicas } from '../../../common/fault.ts';
+import { supports } from '../../../common/feature-version.ts';
+import { Failure } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { replicasMinOf } from '../../../common/view.ts';
+import { isWord } from '../../../redis/resp/parse/word.ts';
+import type { Part } from '../../../redis/commands/part.ts';
+import { commandOf, type CommandSpec, specIn } from '../../../redis/commands/registry.ts';
+import type { Write } from '../../../redis/keyspace/write-set.ts';
+import type { Partition } from '../../../common/ids.ts';
+import type { State } from '../../state.ts';
+
+const noGoodReplicasInExec = new Failure(
+  `EXECABORT Transaction discarded because of: ${noGoodReplicas.text}`,
+);
+
+/**
+ * Sets `minCopies`: writes wait while a partition has fewer members than this. `CONFIG SET min-replicas-to-write` can
+ * only lower it. A higher setting is enforced by `lacksGoodReplicas`, which makes writes fail rather than wait.
+ */
+export function noteMinCopies({ host, view }: State): void {
+  if (view === undefined) return;
+  host.minCopies = Math.min(replicasMinOf(view.settings), replicasMinOf(view.settings, host.replicasToWrite));
+}
+
+/** Whether the partition has fewer followers than `min-replicas-to-write`. As in Redis, the owner does not count. */
+export function lacksGoodReplicas({ host, replicas }: State, partition: Partition): boolean {
+  const { replicasToWrite = 0 } = host;
+  return replicasToWrite > 0 && (replicas[partition]?.configuration.members.length ?? 0) <= replicasToWrite;
+}
+
+const writes = (spec: CommandSpec | undefined, args: readonly Buffer[]): boolean =>
+  spec !== undefined && specIn(spec, args).flags.includes('write');
+
+/**
+ * The error for a command while there are too few replicas. Undefined for reads. Also undefined for scripts and
+ * transactions, which are checked when they run.
+ */
+export function refusalWithoutReplicas({ view }: State, args: readonly Buffer[]): Failure | undefined {
+  const [name = EMPTY] = args;
+  // An older gateway retries after any NOREPLICAS error.
+  if (view !== undefined && !supports(view, 'replicas-to-write')) return fault('NOREPLICAS');
+  return writes(commandOf(name), args) || isWord(name, 'flush') ? noGoodReplicas : undefined;
+}
+
+/** Wraps a transaction, so that it is discarded if any of its commands writes while replicas are lacking. */
+export const needingReplicas =
+  (state: State, partition: Partition, commands: readonly Part[], write: Write): Write =>
+  (args, writeSet) =>
+    lacksGoodReplicas(state, partition) && commands.some((one) => writes(one.spec, one.args))
+      ? noGoodReplicasInExec
+      : write(args, writeSet);

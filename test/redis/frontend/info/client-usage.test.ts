@@ -1,0 +1,48 @@
+/** Clients choose what is counted here, so it is bounded, and always fits into a report. */
+import { expect } from 'chai';
+
+import { decodeFromSlave, encodeControl } from '../../../../src/common/message/control-codec.ts';
+import { NAMES_MAX } from '../../../../src/common/message/usage.ts';
+import { Failure } from '../../../../src/common/reply.ts';
+import { unknownCommand } from '../../../../src/redis/commands/unknown.ts';
+import { clientUsageOf } from '../../../../src/redis/frontend/info/client-usage.ts';
+import { CommandFigures } from '../../../../src/redis/frontend/info/command-figures.ts';
+import { USAGE } from '../../../support/fakes/usage.ts';
+
+describe('what clients of a process do', () => {
+  let figures: CommandFigures;
+  const usage = () =>
+    clientUsageOf({
+      commandCount: 0,
+      figures,
+      sessions: () => [],
+      pause: { state: { leftMs: 0, isForAll: false } },
+    });
+  function refuse(name: string, failure?: Failure): void {
+    const args = [Buffer.from(name)];
+    figures.note(args, 0, failure ?? unknownCommand(args), undefined);
+  }
+  beforeEach(() => (figures = new CommandFigures()));
+
+  it('names unknown commands, but nothing that may be a value', () => {
+    for (const name of ['FT.SUGGET', 'TS.GET', 'ts.get', 'TS.get', 'p@ss word', 'x'.repeat(500)])
+      refuse(name);
+    refuse('nonesuch', new Failure('NOAUTH Authentication required.'));
+    expect(usage().unknownCommands).to.deep.equal([
+      { name: 'ts.get', count: 3 },
+      { name: '(other)', count: 2 },
+      { name: 'ft.sugget', count: 1 },
+    ]);
+  });
+
+  it('is a valid report after any number of names and codes', () => {
+    for (let number = 0; number < 1_000; number += 1) {
+      refuse(`name${number}`);
+      refuse('eval', new Failure(`C${number}${'X'.repeat(200)} from a script`));
+    }
+    expect(figures.unknownCommands.size).to.equal(NAMES_MAX);
+    expect(usage().errors[0]).to.deep.equal({ name: 'ERR', count: 1_000 });
+    const report = { kind: 'usage', usage: { ...USAGE, ...usage() }, wallMs: 1.8e12 } as const;
+    expect(decodeFromSlave(encodeControl(report))).to.deep.equal(report);
+  });
+});

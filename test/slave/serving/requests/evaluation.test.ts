@@ -1,0 +1,104 @@
+/** No single command takes a slave (B3), or a second one (B4). */
+import { expect } from 'chai';
+
+import { slaveId } from '../../../../src/common/ids.ts';
+import { invariant } from '../../../../src/common/invariant.ts';
+import { BrokenStore } from '../../../../src/common/store/sealed.ts';
+import { nowhere } from '../../../../src/redis/commands/nowhere.ts';
+import { NO_TIME } from '../../../../src/redis/keyspace/time.ts';
+import { type Write, WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
+import { fingerprintOf } from '../../../../src/slave/quarantine/fingerprints.ts';
+import { evaluate } from '../../../../src/slave/serving/requests/evaluation.ts';
+import {
+  cluster,
+  configuration,
+  K1,
+  K2,
+  type SlaveBench,
+  storeOf,
+} from '../../../support/fakes/slave-bench.ts';
+
+describe('a command', () => {
+  let bench: SlaveBench;
+  let logged: string[];
+
+  beforeEach(() => {
+    [bench] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
+    logged = [];
+    Object.assign(bench.state.config, { onBug: (name, error) => logged.push(`${name} ${error.message}`) });
+  });
+
+  const fingerprint = (text: string): number =>
+    fingerprintOf(bench.request(text).args, bench.state.config.scripts.book);
+
+  /** Runs it in one step with another write, and returns both answers. */
+  function beside(write: Write): readonly (string | undefined)[] {
+    const requests = [
+      bench.request(`SET ${K1} 1`, { run: { kind: 'write', write } }),
+      bench.request(`SET ${K2} 2`),
+    ];
+    bench.feed({ kind: 'requests', requests });
+    bench.persist();
+    return requests.map(({ ticket }) => bench.answers.get(ticket));
+  }
+
+  it('that breaks an invariant fails alone, leaves nothing behind, and is named in the log', () => {
+    const [own, other] = beside((_, writeSet) => {
+      writeSet.set(K1, Buffer.from('half done'));
+      invariant(false, 'a page is whole');
+    });
+    expect(own).to.match(/^ERR/);
+    expect([other, bench.run(`EXISTS ${K1}`)]).to.deep.equal(['OK', '0']);
+    expect(logged.join()).to.match(/^SET .*a page is whole/);
+  });
+
+  it('that finds the store broken is refused, and so is each later write', () => {
+    const read = () => {
+      throw new BrokenStore('a checksum does not match');
+    };
+    expect(beside(read).map((answer) => answer?.split(' ')[0])).to.deep.equal(['DAMAGED', 'DAMAGED']);
+    expect(logged).to.deep.equal([]);
+  });
+
+  it('of which another slave has died is refused for a while, and no other is', () => {
+    const command = fingerprint(`INCR ${K1}`);
+    bench.control({ kind: 'quarantine', slave: slaveId('b'), command });
+    expect(bench.run(`INCR ${K1}`)).to.match(/^ERR/);
+    expect([bench.run(`INCR ${K2}`), bench.run(`DECR ${K1}`)]).to.deep.equal(['1', '-1']);
+    bench.wait(60_000);
+    expect(bench.run(`INCR ${K1}`)).to.equal('0');
+  });
+
+  it('that is refused has not begun, and its error is definite', () => {
+    const request = bench.request(`INCR ${K1}`);
+    bench.control({ kind: 'quarantine', slave: slaveId('b'), command: fingerprint(`INCR ${K1}`) });
+    const run = { kind: 'write', write: () => expect.fail('it has begun') } as const;
+    const reply = evaluate(bench.state, new WriteSet(nowhere(NO_TIME)), run, request);
+    expect(reply).to.include({
+      kind: 'definite',
+      text: 'ERR a slave crashed, hung or ran out of memory while it ran this command, so it is refused for a minute; nothing was done',
+    });
+  });
+
+  it('of which another slave may die is refused once that slave has gone, with no word from the leader', () => {
+    const slave = slaveId('b');
+    bench.feed({ kind: 'peer-opened', slave, store: storeOf('b') });
+    bench.control({
+      kind: 'busy',
+      slaves: [slave],
+      suspects: [{ slave, command: fingerprint(`INCR ${K1}`) }],
+    });
+    expect(bench.run(`INCR ${K1}`)).to.equal('1');
+    bench.feed({ kind: 'peer-closed', slave });
+    expect(bench.run(`INCR ${K1}`)).to.match(/^ERR/);
+  });
+
+  it('is told from one that differs only early in a long word, or in a late one', () => {
+    const texts = ['a', 'b'].flatMap((one) => [
+      `SET ${K1} ${one}${'x'.repeat(30)}`,
+      `SET ${K1} ${one}${'x'.repeat(300)}`,
+      `SADD ${K1} 1 2 3 4 5 6 7 8 ${one}`,
+    ]);
+    expect(new Set(texts.map(fingerprint)).size).to.equal(texts.length);
+  });
+});
