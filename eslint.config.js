@@ -5,6 +5,8 @@
  * A rule that is wrong in one place is switched off for one line, with the reason behind `--`:
  *   // eslint-disable-next-line no-restricted-syntax -- the library answers with null
  */
+import { dirname, join, relative, resolve, sep } from 'node:path';
+
 import { defineConfig, globalIgnores } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
@@ -38,9 +40,44 @@ const USES = {
   ],
 };
 
-const rooms = Object.keys(USES);
+/** The folders of src/redis, from below. Each may import those before it. */
+const REDIS_ORDER = [
+  'resp',
+  'lua',
+  'keyspace',
+  'rdb',
+  'datatypes',
+  'search',
+  'dumps',
+  'commands',
+  'acl',
+  'settings',
+  'mesh',
+  'frontend',
+];
 
-const closedTo = (room) => rooms.filter((other) => other !== room && !USES[room].includes(other));
+const REDIS_USES = Object.fromEntries(REDIS_ORDER.map((name, index) => [name, REDIS_ORDER.slice(0, index)]));
+
+/**
+ * A rule that checks the imports between the folders of `root`, including those of types. It resolves each path, because
+ * folder names such as `commands` recur at several depths.
+ */
+const importOrder = (root, uses) => ({
+  create(context) {
+    const folderOf = (path) => relative(join(import.meta.dirname, root), path).split(sep)[0];
+    const from = folderOf(context.filename);
+    const report = (node, message) => context.report({ node, message: `${root}/${from} ${message}.` });
+    if (from === '..') return {};
+    if (!(from in uses)) return { Program: (node) => report(node, 'must be listed in eslint.config.js') };
+    return {
+      'Literal.source[value=/^[.]/]'(node) {
+        const to = folderOf(resolve(dirname(context.filename), node.value));
+        if (to !== from && to !== '..' && !uses[from].includes(to))
+          report(node, `may import only: ${uses[from].join(', ') || 'itself'}`);
+      },
+    };
+  },
+});
 
 /** The doors to the world. Everywhere else in src nothing happens except thinking. */
 const doors = [
@@ -291,24 +328,26 @@ export default defineConfig(
   // It keeps a count that only another thread reads. Passing that on would add a parameter to every function with a loop.
   { files: ['src/common/progress.ts'], rules: { 'no-restricted-syntax': ['error', ...refusedEverywhere] } },
 
-  // Roles meet on the floors below. (The rule's other name, so that it does not replace the list above.)
-  ...rooms.map((room) => ({
-    files: [`src/${room}/**/*.{ts,tsx}`],
+  // Imports between folders go one way.
+  {
+    files: ['src/**/*.{ts,tsx}'],
+    plugins: {
+      order: { rules: { src: importOrder('src', USES), redis: importOrder('src/redis', REDIS_USES) } },
+    },
     rules: {
+      'order/src': 'error',
+      'order/redis': 'error',
+      // The rule has its other name here, so that it does not replace the list above.
       '@typescript-eslint/no-restricted-imports': [
         'error',
         {
           patterns: [
-            {
-              regex: `^(\\.\\./)+(${closedTo(room).join('|')})/`,
-              message: `src/${room} may import only: ${USES[room].join(', ') || 'itself'}.`,
-            },
             { group: ['**/test/**'], message: 'Nothing in src knows that it is tested or simulated.' },
           ],
         },
       ],
     },
-  })),
+  },
 
   // Tests: describe is one long function by nature, and a test may look at things sideways. Running one shows more than
   // its types would, and to know the types of all tests takes the linter as long as all the rest.
