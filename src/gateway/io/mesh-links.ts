@@ -84,6 +84,7 @@ export class MeshLinks {
       settings,
       log,
       after: (ms, then) => idleClock.after(ms, then),
+      wall: () => idleClock.wall(),
       soon: (then) => void setImmediate(then),
       isBusy: (peer) => !peer.startsWith(GATEWAY) && now() < after(busyAt(), SLAVE_SLACK_MS),
     });

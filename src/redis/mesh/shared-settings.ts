@@ -1,9 +1,10 @@
 /**
  * Propagates `CONFIG SET` and `CONFIG REWRITE` to all servers (protocol, M7 and M8).
  *
- * Each setting has a version, which is incremented whenever any server sets it. The higher version wins; on a tie, the
- * greater value does. Every server forwards updates that are new to it, in case the originator dies before reaching
- * everyone. A starting server gets all values from its peers, so the values last until all servers have stopped.
+ * A value's version is the time at which it was set, raised above the last version that its server knows. The higher
+ * version wins; on a tie, the greater value does. Every server forwards updates that are new to it, in case the
+ * originator dies before reaching everyone. A starting server gets all values from its peers, so the values last until
+ * all servers have stopped.
  */
 import { isList } from '../../common/reply.ts';
 import { decodeReply } from '../resp/scanner.ts';
@@ -28,12 +29,14 @@ export class SharedSettings {
   readonly #share: (item: Item) => void;
   readonly #latest = new Map<string, Versioned>();
 
-  constructor(settings: Settings, share: (item: Item) => void) {
+  constructor(settings: Settings, share: (item: Item) => void, wallMs: () => number) {
     this.#settings = settings;
     this.#share = share;
     settings.rewrites.onNew = (rewrite) => share(rewriteItem(rewrite));
-    settings.onSet = (name, value) =>
-      this.#note(name, { version: (this.#latest.get(name) ?? UNSET).version + 1, value });
+    settings.onSet = (name, value) => {
+      const { version } = this.#latest.get(name) ?? UNSET;
+      this.#note(name, { version: Math.max(version + 1, Math.floor(wallMs())), value });
+    };
   }
 
   /** The items to send to a newly connected peer. */

@@ -22,6 +22,7 @@ export class Server {
   readonly pubsub: PubSub;
   readonly subscribers: Subscribers;
   isAlive = true;
+  wallMs = 0;
   /** The others, as far as the cluster says that they are busy. */
   readonly busy = new Set<string>();
   readonly #soon: (() => void)[] = [];
@@ -35,7 +36,15 @@ export class Server {
     };
     const { book, settings } = this;
     const isBusy = (peer: string): boolean => this.busy.has(peer);
-    this.pubsub = new PubSub({ name, isBusy, book, settings, after, soon: (then) => this.#soon.push(then) });
+    this.pubsub = new PubSub({
+      name,
+      isBusy,
+      book,
+      settings,
+      after,
+      wall: () => this.wallMs,
+      soon: (then) => this.#soon.push(then),
+    });
     this.subscribers = new Subscribers({
       pubsub: this.pubsub,
       after,

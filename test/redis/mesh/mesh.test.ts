@@ -174,6 +174,15 @@ describe('the mesh', () => {
     expect(world.servers.map(({ settings }) => settings.shownOf('hz'))).to.deep.equal(['20', '20']);
   });
 
+  it('keeps the last value of a setting when a server returns that has counted more changes', () => {
+    world.breakLinks();
+    for (const value of ['30', '40', '50']) a.settings.set(['hz', value].map((word) => Buffer.from(word)));
+    b.wallMs = 1_000;
+    b.settings.set(['hz', '20'].map((word) => Buffer.from(word)));
+    world.connect();
+    expect(world.servers.map(({ settings }) => settings.shownOf('hz'))).to.deep.equal(['20', '20']);
+  });
+
   it('passes on a setting whose server dies before it has told everybody', () => {
     const c = world.start();
     world.connect();

@@ -4,10 +4,11 @@ import { ScriptBook } from '../scripting/script-book.ts';
 import { Settings } from '../../settings/settings.ts';
 import { PubSub } from './pubsub.ts';
 
-export const pubsubAlone = (clock: Pick<Clock, 'after'>): PubSub =>
+export const pubsubAlone = (clock: Pick<Clock, 'after' | 'wall'>): PubSub =>
   new PubSub({
     book: new ScriptBook(),
     settings: new Settings(),
     after: (ms, then) => clock.after(ms, then),
+    wall: () => clock.wall(),
     soon: (then) => void clock.after(0, then),
   });

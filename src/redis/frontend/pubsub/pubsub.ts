@@ -57,7 +57,7 @@ export interface Relaying {
   readonly missed?: number;
 }
 
-export interface PubSubOptions extends Pick<Clock, 'after'> {
+export interface PubSubOptions extends Pick<Clock, 'after' | 'wall'> {
   /** This process' unique name in the mesh. Without a name, no other server can connect to it. */
   readonly name?: string;
   /** Runs `then` at the end of this turn. */
@@ -109,7 +109,11 @@ export class PubSub {
     );
     book.onLoaded = (known) => this.mesh.share(scriptItem(known));
     book.onFlushed = () => this.mesh.share(itemOf('flush'));
-    this.#settings = new SharedSettings(options.settings, (item) => this.mesh.share(item));
+    this.#settings = new SharedSettings(
+      options.settings,
+      (item) => this.mesh.share(item),
+      () => options.wall(),
+    );
   }
 
   /**
