@@ -33,10 +33,13 @@ import {
   type Edit,
   edited,
   gainedBy,
+  gainsRights,
   loginsOf,
+  namesWithSameLogin,
   passwordsOf,
   rotatedBy,
   withoutPasswords,
+  withUnchangedEdited,
 } from './users-edit.ts';
 
 export interface Declared {
@@ -151,11 +154,12 @@ function joined(before: Known, one: Declaration, version: number): Known {
   const counts = isOpen(before.all) && savedAt === undefined && (saved === undefined || !isOpen(file));
   const edit = { previous: openUsers, file: one.declared, skipped: [] };
   const { all, configured } = counts ? afterEdit(before, edit, version) : before;
+  const marked = counts ? withOlderFiles(configured, one.declared, !isOpen(all)) : configured;
   const has = loginsOf(file);
   const lacks = [...loginsOf(usersOfFile(configured.saved))].filter((login) => !has.has(login));
   return {
     all,
-    configured: withMachine(configured, one, { predatesCommand: false, fileAt: version, lacks }),
+    configured: withMachine(marked, one, { predatesCommand: false, fileAt: version, lacks }),
   };
 }
 
@@ -187,7 +191,7 @@ function earlierWriteOf({ all, configured }: Known, one: Declaration, version: n
 /**
  * A save that arrives after a later change of the saved users is void. If only rotations have ended since, it counts
  * without their passwords: the servers that follow a CONFIG REWRITE may end one before the save itself is heard.
- * A save that changes nothing lets rotations go on.
+ * The rotation of a user whose passwords the save leaves as they are goes on.
  */
 function afterWrite({ all, configured }: Known, write: Write | undefined): Known {
   if (write?.savedAt === undefined) return { all, configured };
@@ -203,16 +207,19 @@ function afterWrite({ all, configured }: Known, write: Write | undefined): Known
     (one.fileAt ?? 0) > savedAt ? one : { ...one, predates: 'save' },
   );
   const unchanged = restsOnFewFiles(configured) ? { ...configured, machines } : configured;
-  const next = isChange ? { ...configured, machines, replaced: [] } : unchanged;
+  const before = usersOfFile(configured.saved);
+  const kept = new Set(passwordsOf(before, namesWithSameLogin(before, usersOfFile(left))));
+  const replaced = configured.replaced.filter((login) => kept.has(login));
+  const next = isChange ? { ...configured, machines, replaced } : unchanged;
   if (!isLate) return { all, configured: withSaved(next, left, savedAt) };
   return { all, configured: { ...withSaved(next, left, changedAt), ended: { ...ended, since: savedAt } } };
 }
 
-/** Whether files would undo the saved users if they agreed: some are older than them, or let everybody in. */
+/** Whether files would undo the saved users if they agreed: some are older than a save, or let everybody in. */
 const restsOnFewFiles = (configured: Configured): boolean =>
   configured.machines.some(
     (one) =>
-      one.predates !== undefined ||
+      one.predates === 'save' ||
       (isOpen(usersOfFile(fileOf(configured, one))) && !isOpen(usersOfFile(configured.saved))),
   );
 
@@ -259,18 +266,21 @@ function afterEdit(
   return { all: users, configured: withSaved(next, declaredOf(after, mayBePassword), version) };
 }
 
-/** The part of an edit that changes users who are not saved, if no other file has it, or this file's user is in force. */
+/** The part of an edit that changes users who are not saved, if no other file has it, or it only takes rights back. */
 function unsavedPartOf({ all, configured }: Known, { before, after }: Edit): Edit {
   const { saved, files, replaced } = configured;
   const inForce = withoutPasswords(all, new Set(replaced));
-  const followsFile = ({ name }: User): boolean => inForce.get(name)?.line === before.get(name)?.line;
+  const takesBack = (user: User): boolean => {
+    const was = before.get(user.name);
+    return was !== undefined && inForce.get(user.name)?.line === was.line && !gainsRights(was, user);
+  };
   const isFirst = ({ name, line }: User): boolean =>
     files.every(({ declared }) => usersOfFile(declared).get(name)?.line !== line);
   const counts = (user: User | undefined): boolean =>
     user !== undefined &&
     before.has(user.name) &&
     !usersOfFile(saved).has(user.name) &&
-    (isFirst(user) || followsFile(user));
+    (isFirst(user) || takesBack(user));
   const partOf = (users: Users): Users => new Map([...users].filter(([name]) => counts(after.get(name))));
   return { before: partOf(before), after: partOf(after) };
 }
@@ -326,9 +336,23 @@ function agreed({ all, configured }: Known, version: number): Known {
   const isEverywhere = file === undefined || machines.every(({ digest }) => digest !== undefined);
   if (!isAgreed || !isEverywhere) return { all, configured };
   const isNew = file?.kind !== saved?.kind || !areAlike(usersOfFile(file), usersOfFile(saved));
-  if (!isNew) return { all, configured: { ...configured, replaced: [], saved: file } };
+  const current = {
+    ...configured,
+    replaced: [],
+    machines: machines.map((one) => ({ ...one, predates: undefined })),
+  };
+  if (!isNew) return { all, configured: { ...current, saved: file } };
   if (!mayOverrule(configured, usersOfFile(file))) return { all, configured };
-  return { all, configured: withSaved({ ...configured, replaced: [] }, file, version) };
+  return {
+    all: afterAgreement({ all, configured }, file, version),
+    configured: withSaved(current, file, version),
+  };
+}
+
+/** If an operator's file completes an agreement, the users whose passwords no command has changed follow it at once. */
+function afterAgreement({ all, configured }: Known, file: DeclaredUsers | undefined, version: number): Users {
+  if (file === undefined || configured.machines.every(({ fileAt }) => fileAt !== version)) return all;
+  return withUnchangedEdited(all, { before: usersOfFile(configured.saved), after: usersOfFile(file) });
 }
 
 /** Files that are older than a save cannot change the saved users. Those older than an edit can only remove passwords. */

@@ -58,6 +58,21 @@ export function edited(users: Users, { before, after, skipped = NONE }: Edit): U
   return next;
 }
 
+/** The users that have the same passwords in both versions. */
+export function namesWithSameLogin(a: Users, b: Users): readonly string[] {
+  const textOf = (user: User | undefined): string | undefined =>
+    user && (user.isOpen ? 'nopass' : user.passwords.toSorted().join());
+  return [...a.keys()].filter((name) => textOf(a.get(name)) === textOf(b.get(name)));
+}
+
+/** Applies an edit only to the users whose passwords are still those of `before`. */
+export function withUnchangedEdited(users: Users, { before, after }: Edit): Users {
+  const names = new Set(namesWithSameLogin(before, users));
+  const counts = (name: string): boolean => names.has(name) || (!before.has(name) && !users.has(name));
+  const partOf = (all: Users): Users => new Map([...all].filter(([name]) => counts(name)));
+  return edited(users, { before: partOf(before), after: partOf(after) });
+}
+
 /** The users without these passwords. A user's last password stays, so that nobody is locked out. */
 export function withoutPasswords(users: Users, logins: ReadonlySet<string>): Users {
   const next = new Map(users);
@@ -100,6 +115,10 @@ function editedUser(now: User, edit: UserEdit): User {
 }
 
 const rightsText = (user: User): string => user.grants.map(selectorText).join();
+
+export const gainsRights = (was: User, is: User): boolean =>
+  rightsText(was) !== rightsText(is) &&
+  rightsText(userWith(is.name, { ...is, ...sharedRights(is, was) })) !== rightsText(is);
 
 /** If the rights were also changed in another way, the user gets those that both changes allow. */
 function rightsAfter(now: User, { was, is }: UserEdit): Partial<Rules> {

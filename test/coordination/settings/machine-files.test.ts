@@ -40,6 +40,35 @@ describe('the saved users, beside older files and saves,', () => {
     expect(machines.join(1, admin('>b')).join(2, admin('>b')).logins).to.equal('default:b');
   });
 
+  it('are those of new machines, whatever was saved long before, or edited and saved between them', () => {
+    const [a, b, both] = [password('>a'), password('>b'), password('>a >b')];
+    const rewritten = three(password('>c'))
+      .setUser('default resetpass >a')
+      .save(0, a)
+      .follow(1, a)
+      .follow(2, a);
+    for (const machines of [rewritten.join(0, b).save(2, a), three(a).join(0, b).edit(1, both).save(2, both)])
+      expect(machines.join(1, b).join(2, b).logins).to.equal('default:b');
+  });
+
+  it('are in force with the last new machine, except where a command has changed them', () => {
+    const b = password('>b');
+    const after = (command: string) =>
+      three(password('>a')).join(0, b).setUser(command).join(1, b).join(2, b).logins;
+    expect([after('u on >c'), after('default resetpass >c')]).to.deep.equal(['default:b u:c', 'default:c']);
+  });
+
+  it('lose a replaced password, although another user is saved during its rotation', () => {
+    const machines = three(admin('>a')).restart(0, admin('>b')).restart(1, admin('>b')).setUser('u on >c');
+    machines.save(2, lines('default on >a >b ~* &* +@all', 'u on >c'));
+    expect(machines.join(2, admin('>b')).logins).to.equal('default:b u:c');
+  });
+
+  it('stay closed when the machine that brought the first password is replaced', () => {
+    const open = password('nopass');
+    expect(stepsOf(three(open).join(0, password('>a')).join(0, open)).at(-1)).to.equal('default:a');
+  });
+
   it('keep a save that is repeated, or that closes open files, when its only file is replaced', () => {
     const [a, b, open] = [password('>a'), password('>b'), password('nopass')];
     const saved = three(a).setUser('default resetpass >b').save(0, b).join(1, a).join(2, a);
@@ -141,6 +170,14 @@ describe('an edit, while the users in force differ from the saved ones,', () => 
       const { line } = machines.state.all.get('app');
       machines.edit(1, lines(ADMIN, 'app on >d ~* +@all')).edit(1, first);
       expect(machines.state.all.get('app').line).to.equal(line);
+    });
+
+    it('gives no rights again that a command has revoked', () => {
+      const [narrow, wide] = [lines(ADMIN, 'u on >c +get'), lines(ADMIN, 'u on >c +@all')];
+      const machines = new Machines(lines(ADMIN), narrow, narrow).setUser('u on >c +get').edit(1, wide);
+      expect(machines.setUser('u -@all +get').edit(2, wide).state.all.get('u').allowed.has('del')).to.equal(
+        false,
+      );
     });
 
     it('counts only once', () => {
