@@ -15,17 +15,16 @@ import type { State } from './state.ts';
 import type { AllCounted } from './tables/audit.ts';
 import { confirmTable } from './tables/table-recovery.ts';
 import type { Table } from './tables/tables.ts';
+import { pauseMsAfter, SLICE_MS } from '../common/scheduler.ts';
 
-/** The pause after a slice, as a multiple of the slice's duration, within the bounds below. */
-const REST_FACTOR = 30;
+/** The bounds of the pause after a slice. */
 const REST_MS_MIN = 100;
 const REST_MS_MAX = 2_000;
 
 /** The factor by which pauses grow while the event loop is busy, unless the slave is already known to be damaged. */
 const YIELD_FACTOR = 5;
 
-/** A slice that takes longer than this halves the next slice, down to `SHARE_MIN` of the usual size. */
-const SLOW_SLICE_MS = 10;
+/** A slow slice halves the next one, down to this fraction of the usual size. */
 const SHARE_MIN = 1 / 16;
 
 /**
@@ -36,8 +35,8 @@ export function timeSlice({ scrub, host: { now, damage } }: State): void {
   if (scrub.slicedAt === undefined) return;
   const tookMs = now - scrub.slicedAt;
   scrub.slicedAt = undefined;
-  scrub.share = tookMs > SLOW_SLICE_MS ? Math.max(SHARE_MIN, scrub.share / 2) : Math.min(1, scrub.share * 2);
-  const restMs = Math.max(REST_MS_MIN, REST_FACTOR * tookMs);
+  scrub.share = tookMs > SLICE_MS.scrub ? Math.max(SHARE_MIN, scrub.share / 2) : Math.min(1, scrub.share * 2);
+  const restMs = Math.max(REST_MS_MIN, pauseMsAfter('scrub', tookMs));
   const factor = scrub.isYielding && damage === undefined ? YIELD_FACTOR : 1;
   scrub.dueAt = after(now, Math.min(REST_MS_MAX, factor * restMs));
 }

@@ -8,7 +8,6 @@ import { StoreFailure } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { nowhere } from '../../redis/commands/nowhere.ts';
 import { NO_TIME } from '../../redis/keyspace/time.ts';
-import { SLICE_MS } from '../../redis/search/commands/running.ts';
 import { SearchState } from '../../redis/search/commands/search-state.ts';
 import { QuarantinedDocument } from '../../redis/search/index/guarded-view.ts';
 import { Indexes, type IndexSource } from '../../redis/search/index/indexes.ts';
@@ -19,6 +18,7 @@ import { committedOf } from '../serving/reads/scan.ts';
 import type { State } from '../state.ts';
 import { checkComplete, databaseMapOf, lookup } from '../tables/tables.ts';
 import { noteRecord, type TableIndexes } from './table-indexes.ts';
+import { SLICE_MS } from '../../common/scheduler.ts';
 
 export const searchStateOf = (state: State): SearchState =>
   (state.search ??= new SearchState({
@@ -82,7 +82,7 @@ function indexReplica(state: State, replica: Replica): void {
   if (isIndexingDue(state)) {
     const search = searchStateOf(state);
     unlessBroken(state.host, replica.table, () =>
-      indexesOf(state, replica).work(() => search.sliceTimer(SLICE_MS)),
+      indexesOf(state, replica).work(() => search.sliceTimer(SLICE_MS.indexing)),
     );
     state.isReportDue = true;
   }

@@ -14,19 +14,14 @@ import { interimReply, interimIn } from '../steps.ts';
 import type { Work } from '../work.ts';
 import { type Call, type SearchHost, wordAt } from './call.ts';
 import type { Job } from './jobs.ts';
-import { QUERY_MS_MAX, runJob, SLICE_MS, TOO_SLOW } from './running.ts';
+import { QUERY_MS_MAX, runJob, TOO_SLOW } from './running.ts';
 import { type Target, indexByNameOrAlias } from './target.ts';
 import { NOT_BUILT } from '../../keyspace/refusal.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
 import { answeringIndexOf, awaitedIndexOf } from './former-index.ts';
 import { isOfKeyType } from '../index/documents.ts';
 import { checksum } from '../../../common/util/checksum.ts';
-
-/**
- * The time that a waiting command spends on an index build, enough for a small database. Short, because many commands
- * may be waiting, and the slave builds in the background anyway.
- */
-const BUILD_SLICE_MS = 0.2;
+import { SLICE_MS } from '../../../common/scheduler.ts';
 
 /** The `progress` of a query that waits for a build. It is parsed again when the scan ends or the definition changes. */
 const waitingFor = ({ record }: Target): string => `building-${checksum(record)}`;
@@ -96,7 +91,7 @@ function catchUp({ host, step, writeSet }: Call, indexes: Indexes, index: Search
   if (step !== undefined) return catchUpBriefly(host, indexes, index);
   const isLate = writeSet.timer();
   if (!isClientsPart(writeSet)) return indexes.catchUp(index, isLate);
-  const isSpent = host.state.scriptCredit.meter(host.state.clock);
+  const isSpent = host.state.inlineBuilds.meter(host.state.clock);
   // Catching up can itself begin a rebuild.
   const isCurrent = indexes.catchUp(index, () => (!index.isEstablished && isSpent()) || isLate());
   if (isCurrent || index.isEstablished || index.isDropped) return isCurrent;
@@ -106,7 +101,7 @@ function catchUp({ host, step, writeSet }: Call, indexes: Indexes, index: Search
 function catchUpBriefly({ state }: SearchHost, indexes: Indexes, index: SearchIndex): boolean {
   // If searches are already waiting, the slave indexes the backlog in the background, so spend little time here.
   const isShort = !index.contents.isFilled || index.isAwaited;
-  return indexes.catchUp(index, state.sliceTimer(isShort ? BUILD_SLICE_MS : SLICE_MS));
+  return indexes.catchUp(index, state.sliceTimer(isShort ? SLICE_MS.awaitedIndex : SLICE_MS.indexing));
 }
 
 /** Whether the command is in a client's transaction or script. One that is replayed from Redis must not fail. */
@@ -122,7 +117,7 @@ function fromDocuments(
   { committed, changed, isLate }: AllKeys,
 ): Moment {
   const database = writeSet.databaseMap.stored(0);
-  const isSpent = host.state.scriptCredit.meter(host.state.clock);
+  const isSpent = host.state.inlineBuilds.meter(host.state.clock);
   const charge = (): void => {
     if (isClientsPart(writeSet) && isSpent()) throw NOT_BUILT;
   };

@@ -12,9 +12,7 @@ import { interimReply, QUEUED } from '../steps.ts';
 import { advance } from '../work.ts';
 import type { Call } from './call.ts';
 import type { Job } from './jobs.ts';
-
-/** The time slice that the running queries share in each event-loop turn, while other clients wait. */
-export const SLICE_MS = 4;
+import { SLICE_MS } from '../../../common/scheduler.ts';
 
 /**
  * The least share of a query, however many are running. With less, ordinary queries would be paused too, fill the job
@@ -43,7 +41,9 @@ function acceptRead({ isPart, writtenBytes }: Call['writeSet']): void {
 /** `progress`: the name of the job, if it was paused before. */
 export function runJob({ step, host: { state }, writeSet }: Call, job: Job, progress?: string): Reply {
   // A query that cannot be paused, because the job table is full, gets a whole slice in which to finish.
-  const sliceMs = state.jobs.isFull ? SLICE_MS : Math.max(SHARE_MS_MIN, SLICE_MS / (state.jobs.size + 1));
+  const sliceMs = state.jobs.isFull
+    ? SLICE_MS.queries
+    : Math.max(SHARE_MS_MIN, SLICE_MS.queries / (state.jobs.size + 1));
   const isLate: (nowMs: number) => boolean =
     step === undefined ? writeSet.timer() : state.sliceTimer(sliceMs);
   let isPaused = false;

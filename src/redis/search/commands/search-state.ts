@@ -5,9 +5,9 @@ import { Refusal } from '../../keyspace/refusal.ts';
 import type { MemoryPool } from '../../../common/memory/account.ts';
 import { Cursors } from './cursors.ts';
 import { Jobs } from './jobs.ts';
-import { ScriptCredit } from './script-credit.ts';
 import { TemporaryIndexes } from './temporary-indexes.ts';
 import type { SearchIndex } from '../index/search-index.ts';
+import { sliceTimer, TimeShare } from '../../../common/scheduler.ts';
 
 const SHARE = 'queries and cursors share a quarter of the memory, and at most 1 GiB';
 const TOO_MUCH = new Refusal(fault('LIMIT', `${SHARE}: this query needs more`));
@@ -24,7 +24,7 @@ export interface Pacing {
 }
 
 export class SearchState {
-  readonly scriptCredit = new ScriptCredit();
+  readonly inlineBuilds = new TimeShare('inlineBuild');
   readonly pool: MemoryPool = { bytes: 0, bytesMax: shareOfMemory(), refusal: TOO_MUCH, shortage: NO_ROOM };
   readonly temporaryIndexes = new TemporaryIndexes(this.pool);
   readonly jobs: Jobs;
@@ -45,9 +45,7 @@ export class SearchState {
 
   /** Starts a time slice, and returns a function that says whether the slice is over. */
   sliceTimer(ms: number): (nowMs?: number) => boolean {
-    const end = this.clock() + ms;
-    let steps = 0;
-    return (nowMs = this.clock()) => (steps += 1) > this.#sliceSteps || nowMs >= end;
+    return sliceTimer(this.clock, ms, this.#sliceSteps);
   }
 
   /** Drops idle jobs and cursors, and all temporary indexes. Must be called periodically. */
