@@ -15,7 +15,7 @@ import { QUIET_POLICY, endGrace, newGrace, noteStop, type Policy } from './membe
 import { init as initTally, step as stepTally } from './health/heartbeat-tally.ts';
 import { holdersOf } from './reconfiguration/holders.ts';
 import { type Journal, slaveGone } from './journal.ts';
-import { configuredIn } from './settings/earlier-declarers.ts';
+import { configuredIn } from './compat/earlier-declarers.ts';
 import { noNewcomers } from './membership/newcomers.ts';
 import { emptyRing } from './placement/ring.ts';
 import { noSums } from './reporting/sums.ts';

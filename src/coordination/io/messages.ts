@@ -12,7 +12,7 @@ import type { Log } from '../../common/io/log.ts';
 import type { View } from '../../common/view.ts';
 import { dialListOf } from '../../gateway/dial-list.ts';
 import { MeshLinks } from '../../gateway/io/mesh-links.ts';
-import { Relay } from '../../gateway/io/relay.ts';
+import { Relay } from '../../gateway/compat/io/relay.ts';
 import { pubsubAlone } from '../../redis/frontend/pubsub/alone.ts';
 import type { PubSub, PubSubOptions } from '../../redis/frontend/pubsub/pubsub.ts';
 import { wordsOf } from '../../redis/frontend/pubsub/relayed.ts';

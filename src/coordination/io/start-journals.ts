@@ -27,7 +27,7 @@ import { type Declared, settled } from '../settings/declared-users.ts';
 import { newsOfUsers } from '../settings/users-news.ts';
 import { HeardDeclarations } from '../settings/io/declarations.ts';
 import { declaredUsersOf, type Declarer } from '../settings/io/users-files.ts';
-import { configuredIn, storedFormOf } from '../settings/earlier-declarers.ts';
+import { configuredIn, storedFormOf } from '../compat/earlier-declarers.ts';
 import { withoutAbsent } from '../settings/machine-files.ts';
 import { OwnFile } from '../settings/own-file.ts';
 import { editLeft, editOf } from '../settings/maxmemory.ts';

@@ -83,7 +83,7 @@ export interface Configured {
   readonly files: readonly UsersFile[];
 }
 
-/** What versions up to 0.4 record instead of `Configured` (`earlier-declarers.ts`). */
+/** What versions up to 0.4 record instead of `Configured` (`compat/earlier-declarers.ts`). */
 export interface Declarers {
   readonly servers: readonly (Machine & { readonly isOverridden: boolean })[];
   readonly configurations: readonly UsersFile[];

@@ -9,7 +9,7 @@ import type { SlaveId } from '../../common/ids.ts';
 import { usersChange, usersMessageOf, type UsersRecord } from '../journal.ts';
 import { sendTo, type State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';
-import { storedFormOf } from './earlier-declarers.ts';
+import { storedFormOf } from '../compat/earlier-declarers.ts';
 
 export const sharedOf = ({
   users: { all, libraries, dump, maxmemory, maxmemoryOptions, move },

@@ -5,7 +5,7 @@
  *
  * The command's function never blocks: it answers nil if there is nothing. The partition's owner then runs it again
  * whenever one of its keys may be ready (`slave/serving/blocking`). Owners of an older version cannot do that, so the
- * client's server retries instead (`frontend/blocking/retrying-clients.ts`). Only that fallback uses `retry`, `probe`
+ * client's server retries instead (`frontend/compat/retrying-clients.ts`). Only that fallback uses `retry`, `probe`
  * and `onWrongType`.
  */
 import type { Key } from '../../common/ids.ts';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { decodeFromServer, encodeControl } from '../../../src/common/message/control-codec.ts';
 import type { DeclaredLines, DeclaredUsers } from '../../../src/common/message/servers.ts';
 import { loaded, settled, usersStatusOf } from '../../../src/coordination/settings/declared-users.ts';
-import { configuredIn, storedFormOf } from '../../../src/coordination/settings/earlier-declarers.ts';
+import { configuredIn, storedFormOf } from '../../../src/coordination/compat/earlier-declarers.ts';
 import { digestOf } from '../../../src/coordination/settings/io/declarations.ts';
 import { withoutAbsent } from '../../../src/coordination/settings/machine-files.ts';
 import { changedUsers } from '../../../src/redis/acl/change.ts';

@@ -4,7 +4,7 @@ import type { DeclaredUsers } from '../../../src/common/message/servers.ts';
 import type { UsersNotes, UsersStep } from '../../../src/common/users-notes.ts';
 import type { UsersRecord } from '../../../src/coordination/journal.ts';
 import { afterCommand, settled } from '../../../src/coordination/settings/declared-users.ts';
-import { configuredIn, storedFormOf } from '../../../src/coordination/settings/earlier-declarers.ts';
+import { configuredIn, storedFormOf } from '../../../src/coordination/compat/earlier-declarers.ts';
 import { digestOf } from '../../../src/coordination/settings/io/declarations.ts';
 import type { Declaration } from '../../../src/coordination/settings/machine-files.ts';
 import { OwnFile } from '../../../src/coordination/settings/own-file.ts';

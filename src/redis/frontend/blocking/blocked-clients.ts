@@ -17,7 +17,7 @@ import { noteProgress } from '../../../common/progress.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { type BlockedRequest, type Ending, PAUSE_MS } from './request.ts';
-import { RetryingClients } from './retrying-clients.ts';
+import { RetryingClients } from '../compat/retrying-clients.ts';
 import type { Interruption, SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 import type { Finding } from '../../datatypes/blocking-rule.ts';
 

@@ -9,15 +9,15 @@
  * Relaying uses a separate connection to each slave, so that no command waits behind a message. Delivery is at most
  * once: a slave that is disconnected or too slow misses messages, like a disconnected Redis subscriber.
  */
-import type { Message } from '../../common/pubsub.ts';
-import { messageOf, weightOf, wordsOf } from '../../redis/frontend/pubsub/relayed.ts';
-import type { SlaveId } from '../../common/ids.ts';
-import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
-import type { Reply } from '../../common/reply.ts';
-import { decodeReply } from '../../redis/resp/scanner.ts';
-import { encodeCommand } from '../../redis/resp/writer.ts';
-import type { DialAddress } from '../dial-list.ts';
-import { SlaveConnections } from './slave-connections.ts';
+import type { Message } from '../../../common/pubsub.ts';
+import { messageOf, weightOf, wordsOf } from '../../../redis/frontend/pubsub/relayed.ts';
+import type { SlaveId } from '../../../common/ids.ts';
+import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
+import type { Reply } from '../../../common/reply.ts';
+import { decodeReply } from '../../../redis/resp/scanner.ts';
+import { encodeCommand } from '../../../redis/resp/writer.ts';
+import type { DialAddress } from '../../dial-list.ts';
+import { SlaveConnections } from '../../io/slave-connections.ts';
 
 /** The limit on a slave's unacknowledged message bytes. Beyond it, messages to that slave are dropped. */
 const WAITING_BYTES_MAX = 16 << 20;

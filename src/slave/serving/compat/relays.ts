@@ -1,6 +1,6 @@
 /**
  * The gateway links that relay pub/sub messages during a rolling upgrade, while some server cannot yet use the direct
- * server-to-server mesh (`gateway/io/relay.ts`).
+ * server-to-server mesh (`gateway/compat/io/relay.ts`).
  */
 import type { Message } from '../../../common/pubsub.ts';
 import type { Reply } from '../../../common/reply.ts';

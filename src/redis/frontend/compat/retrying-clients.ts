@@ -26,7 +26,7 @@ import type { KeyChange } from '../../../common/key-change.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Clock } from '../../../common/runner.ts';
-import { type BlockedRequest, type Ending, type Group, PAUSE_MS } from './request.ts';
+import { type BlockedRequest, type Ending, type Group, PAUSE_MS } from '../blocking/request.ts';
 import { afterTimeout } from '../../../common/util/long-timer.ts';
 import type { Finding } from '../../datatypes/blocking-rule.ts';
 

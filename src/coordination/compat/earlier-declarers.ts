@@ -7,9 +7,9 @@
  */
 import { versionHas } from '../../common/feature-version.ts';
 import type { UsersRecord } from '../journal.ts';
-import type { Configured, Declarers } from './machine-files.ts';
-import { merged, usersOfFile } from './merged-users.ts';
-import { loginsOf } from './users-edit.ts';
+import type { Configured, Declarers } from '../settings/machine-files.ts';
+import { merged, usersOfFile } from '../settings/merged-users.ts';
+import { loginsOf } from '../settings/users-edit.ts';
 
 /** The fields of the settings record that hold `configured`, in a cluster of this feature version. */
 export function storedFormOf(
