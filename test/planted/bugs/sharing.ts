@@ -27,7 +27,14 @@ export const sharing: readonly Bug[] = [
     rule: 'M7',
     leavesOut: 'A second CONFIG SET holds at the other servers only if its text is the greater one.',
     test: MESH,
-    edits: [{ file: SETTINGS, find: '(this.#latest.get(name) ?? UNSET).version + 1', replace: '1' }],
+    edits: [{ file: SETTINGS, find: 'version + 1', replace: '1' }],
+  },
+  {
+    name: 'setting-version-without-time',
+    rule: 'M7',
+    leavesOut: 'A server that was cut off undoes a later CONFIG SET when it returns.',
+    test: MESH,
+    edits: [{ file: SETTINGS, find: 'Math.floor(wallMs())', replace: '0' }],
   },
   {
     name: 'edit-waits-for-a-failover',
