@@ -6,8 +6,8 @@ import { facts } from '../commands/facts.ts';
 import { piazzaSubcommands } from '../resp/piazza/subcommands.ts';
 import { commands } from '../commands/registry.ts';
 
-/** All categories of Redis, in its order. Some have no commands here, but rules written for Redis may name them. */
-export const CATEGORIES = [
+/** Redis' own categories, in its order. Some have no commands here, but rules written for Redis may name them. */
+const CORE_CATEGORIES = [
   'keyspace',
   'read',
   'write',
@@ -29,9 +29,7 @@ export const CATEGORIES = [
   'connection',
   'transaction',
   'scripting',
-  'json',
-  'search',
-] as const;
+];
 
 const present: ReadonlySet<string> = new Set(
   commands.flatMap(({ name, subcommands = [] }) => [name, ...subcommands.map((spec) => spec.name)]),
@@ -68,6 +66,11 @@ function indexOf(keysOf: (name: string, categories: readonly string[]) => readon
 
 const byCategory = indexOf((_, categories) => categories);
 const byName = indexOf((name) => [...new Set([name, name.replace(/\|.*/, '')])]);
+
+/** Redis' own categories, followed by those that only the metadata of commands names, such as `json`. */
+export const CATEGORIES: readonly string[] = [
+  ...new Set([...CORE_CATEGORIES, ...Array.from(byCategory.keys()).sort()]),
+];
 
 /** The names in this category. */
 export const powersIn = (category: string): readonly string[] => byCategory.get(category) ?? [];

@@ -12,6 +12,7 @@
  *     STREAMS@1:-1:1:2   the first half of the arguments after the keyword STREAMS, searched for from 1 on
  *     0                  Redis cannot say where, as for the STORE of SORT, which `check.ts` finds
  */
+import { DATA_TYPES } from '../datatypes/table.ts';
 import { redisFacts } from './redis-facts.ts';
 
 /** Where a command has keys, and what it does to them. */
@@ -57,8 +58,7 @@ export const isNoKey = ({ flags }: KeySearch): boolean => flags.includes('not_ke
 
 /**
  * Metadata for commands that Valkey lacks, or has only in Sentinel mode. A line here overrides Valkey's line.
- *
- * Every JSON command requires read access to its keys, because a filter in its path can reveal a document's contents.
+ * Data types bring their own lines (`datatypes/data-type.ts`).
  */
 const ourFacts = `
 ft._aliasaddifnx 3 search 2.0.0 write denyoom module @write @search
@@ -85,33 +85,6 @@ ft.info -2 search 2.0.0 readonly module @read @search
 ft.mget -3 search 1.0.0 readonly module @read @search
 ft.search -3 search 2.0.0 readonly module @read @search
 ft.tagvals -3 search 2.0.0 readonly module @read @search @slow
-json.arrappend -4 json 1.0.0 write denyoom module @write @json 1=RW,access,update
-json.arrindex -4 json 1.0.0 readonly module @read @json 1=RO,access
-json.arrinsert -5 json 1.0.0 write denyoom module @write @json 1=RW,access,update
-json.arrlen -2 json 1.0.0 readonly module @read @json 1=RO,access
-json.arrpop -2 json 1.0.0 write module @write @json 1=RW,access,delete
-json.arrtrim 5 json 1.0.0 write module @write @json 1=RW,access,delete
-json.clear -2 json 2.0.0 write module @write @json 1=RW,access,delete
-json.debug -2 json 1.0.0 module @json
-json.debug|help 2 json 1.0.0 module @json
-json.debug|memory -3 json 1.0.0 readonly module @read @json 2=RO,access
-json.del -2 json 1.0.0 write module @write @json 1=RW,access,delete
-json.forget -2 json 1.0.0 write module @write @json 1=RW,access,delete
-json.get -2 json 1.0.0 readonly module @read @json 1=RO,access
-json.merge -4 json 2.6.0 write denyoom module @write @json 1=RW,access,update
-json.mget -3 json 1.0.0 readonly module @read @json 1:-2=RO,access
-json.mset -4 json 2.6.0 write denyoom module @write @json 1:-1:3=RW,access,update
-json.numincrby 4 json 1.0.0 write module @write @json 1=RW,access,update
-json.nummultby 4 json 1.0.0 write module @write @json 1=RW,access,update
-json.numpowby 4 json 1.0.0 write module @write @json 1=RW,access,update
-json.objkeys -2 json 1.0.0 readonly module @read @json 1=RO,access
-json.objlen -2 json 1.0.0 readonly module @read @json 1=RO,access
-json.resp -2 json 1.0.0 readonly module @read @json 1=RO,access
-json.set -4 json 1.0.0 write denyoom module @write @json 1=RW,access,update
-json.strappend -3 json 1.0.0 write denyoom module @write @json 1=RW,access,update
-json.strlen -2 json 1.0.0 readonly module @read @json 1=RO,access
-json.toggle 3 json 2.0.0 write module @write @json 1=RW,access,update
-json.type -2 json 1.0.0 readonly module @read @json 1=RO,access
 keyrange 1 cluster 0.1.0 stale @slow ~nondeterministic_output
 keyrange_read 1 cluster 0.1.0 stale @slow ~nondeterministic_output
 sentinel -2 server 2.8.4 loading stale no_auth @slow
@@ -125,16 +98,15 @@ sentinel|myid 2 server 6.2.0 loading stale no_auth @slow
 sentinel|replicas 3 server 5.0.0 loading stale no_auth @slow
 sentinel|sentinels 3 server 2.8.4 loading stale no_auth @slow
 sentinel|slaves 3 server 2.8.0 loading stale no_auth @slow
-xrestore -4 stream 0.1.0 write denyoom @write @stream @slow @dangerous 1=RW,update
 `;
+
+const linesIn = (text = ''): readonly string[] => text.match(/\S.*/g) ?? [];
+
+const ourLines = [ourFacts, ...DATA_TYPES.map(({ metadata }) => metadata)].flatMap(linesIn).sort();
 
 /** The facts of every command and subcommand, by name. */
 export const facts: ReadonlyMap<string, Facts> = new Map(
-  (redisFacts + ourFacts)
-    .trim()
-    .split(/\n+/)
-    .map(factsIn)
-    .map((found) => [found.name, found]),
+  [...linesIn(redisFacts), ...ourLines].map(factsIn).map((found) => [found.name, found]),
 );
 
 function factsIn(line: string): Facts {

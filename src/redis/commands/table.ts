@@ -1,4 +1,5 @@
 /** All commands of Piazza. Each has a row in the file of its family. */
+import { DATA_TYPES } from '../datatypes/table.ts';
 import { blockingPops } from './blocking/pops.ts';
 import { migrateRow } from './migrate/steps.ts';
 import type { Row } from '../datatypes/row.ts';
@@ -10,27 +11,10 @@ import { discovery, server } from './rows/server.ts';
 import { scripting } from './rows/scripting.ts';
 import { transactions } from './rows/transactions.ts';
 import { genericCommands } from './generic/commands.ts';
-import { geoCommands } from '../datatypes/geo/commands.ts';
-import { hashCommands } from '../datatypes/hash/commands.ts';
-import { hyperLogLogCommands } from '../datatypes/hyperloglog/commands.ts';
-import { jsonCommands } from '../datatypes/json/commands.ts';
-import { listCommands } from '../datatypes/list/commands.ts';
-import { setCommands } from '../datatypes/set/commands.ts';
-import { streamCommands } from '../datatypes/stream/commands.ts';
-import { stringCommands } from '../datatypes/string/commands.ts';
-import { sortedSetCommands } from '../datatypes/zset/commands.ts';
 import { searchCommands } from '../search/rows.ts';
 
 export const table: readonly Row[] = [
-  ...stringCommands,
-  ...hashCommands,
-  ...listCommands,
-  ...setCommands,
-  ...sortedSetCommands,
-  ...streamCommands,
-  ...geoCommands,
-  ...hyperLogLogCommands,
-  ...jsonCommands,
+  ...DATA_TYPES.flatMap(({ commands }) => commands),
   ...searchCommands,
   ...blockingPops,
   ...genericCommands,

@@ -24,8 +24,8 @@ export interface BlockingRule {
   readonly timeout: (args: Args) => number | Failure | undefined;
   /** Selects the keys on which the command blocks. By default, all its keys. */
   readonly keys?: (keys: readonly Key[]) => readonly Key[];
-  /** A key is ready only if it has this type. */
-  readonly type: 'list' | 'zset' | 'stream';
+  /** A key is ready only if it has this type, as TYPE names it. */
+  readonly type: string;
   /** The command also runs again if the key is gone, or has another type. */
   readonly endsWithKey?: true;
   /**

@@ -1,23 +1,46 @@
-/** The table of collection types. Everything that differs between them is in their descriptors (`descriptor.ts`). */
+/** The table of data types (`data-type.ts`), and the lookup of their descriptors by name or by record. */
 import { invariant } from '../../common/invariant.ts';
 import { hasTimes } from '../keyspace/record.ts';
+import type { Module } from './data-type.ts';
 import type { TypeDescriptor } from './descriptor.ts';
+import { geoIndexes } from './geo/registration.ts';
+import { hashes } from './hash/registration.ts';
 import { hashType, timedHashType } from './hash/type.ts';
-import { jsonType } from './json/type.ts';
-import { listType } from './list/type.ts';
-import { setType } from './set/type.ts';
-import { streamType } from './stream/type.ts';
+import { hyperLogLogs } from './hyperloglog/registration.ts';
+import { jsonDocuments } from './json/registration.ts';
+import { lists } from './list/registration.ts';
+import { sets } from './set/registration.ts';
+import { streams } from './stream/registration.ts';
 import { pagedStringType } from './string/paged-type.ts';
-import { sortedSetType } from './zset/type.ts';
+import { strings } from './string/registration.ts';
+import { sortedSets } from './zset/registration.ts';
 
-export const COLLECTION_TYPES = [hashType, listType, setType, sortedSetType, streamType, jsonType] as const;
+/** A new type needs only its entry here. COMMAND and the manual list the commands in this order. */
+export const DATA_TYPES = [
+  strings,
+  hashes,
+  lists,
+  sets,
+  sortedSets,
+  streams,
+  geoIndexes,
+  hyperLogLogs,
+  jsonDocuments,
+] as const;
 
-export type CollectionType = (typeof COLLECTION_TYPES)[number]['name'];
+export type CollectionType = NonNullable<(typeof DATA_TYPES)[number]['descriptor']>['name'];
+
+type Descriptor = TypeDescriptor<CollectionType>;
+
+export const COLLECTION_TYPES: readonly Descriptor[] = DATA_TYPES.flatMap(
+  ({ descriptor }) => descriptor ?? [],
+);
+
+/** The Redis modules whose types are built in. */
+export const TYPE_MODULES: readonly Module[] = DATA_TYPES.flatMap(({ module }) => module ?? []);
 
 /** The names that TYPE returns for existing keys. */
 export const TYPE_NAMES: readonly string[] = ['string', ...COLLECTION_TYPES.map(({ name }) => name)];
-
-type Descriptor = TypeDescriptor<CollectionType>;
 
 const byName = new Map<unknown, Descriptor>(COLLECTION_TYPES.map((type) => [type.name, type]));
 

@@ -2,6 +2,7 @@
  * The `loadmodule` lines for JSON and search, which are built in. Their arguments become the directives that mean the
  * same, and are then followed, passed over or refused like those.
  */
+import { TYPE_MODULES } from '../../redis/datatypes/table.ts';
 import {
   FIXED_SEARCH_OPTIONS,
   SEARCH_OPTIONS,
@@ -10,11 +11,15 @@ import {
 } from '../../redis/search/options.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 
-/** The files of the JSON and search modules, in any folder, and with any version or platform in their names. */
-const BUILT_IN_MODULE =
-  /(?:^|\/)(?:lib)?(?:re|redis?[-_]?|valkey[-_]?)?(json|search)(?:[-.][^/]*)?\.(?:so|dylib)(?:\.\d+)*$/i;
+const GROUPS = ['search', ...TYPE_MODULES.map(({ group }) => group)];
 
-/** `json` or `search`, if the directive loads one of these modules. */
+/** The files of the built-in modules, in any folder, and with any version or platform in their names. */
+const BUILT_IN_MODULE = new RegExp(
+  String.raw`(?:^|/)(?:lib)?(?:re|redis?[-_]?|valkey[-_]?)?(${GROUPS.join('|')})(?:[-.][^/]*)?\.(?:so|dylib)(?:\.\d+)*$`,
+  'i',
+);
+
+/** The module's group, such as `json` or `search`, if the directive loads a built-in module. */
 export const builtInModuleOf = ({ name, args: [file] }: Directive): string | undefined =>
   name === 'loadmodule' ? BUILT_IN_MODULE.exec(file?.toString() ?? '')?.[1]?.toLowerCase() : undefined;
 

@@ -5,6 +5,7 @@
  */
 import { isUnderWay } from '../../common/move.ts';
 import { isList, type Reply } from '../../common/reply.ts';
+import { TYPE_MODULES } from '../../redis/datatypes/table.ts';
 import { Misfits } from '../misfits.ts';
 import type { Context } from '../context.ts';
 import { RefusedError } from '../../client/errors.ts';
@@ -39,8 +40,12 @@ export interface CheckOptions {
   readonly spoolFreeBytes: number | undefined;
 }
 
-/** Modules whose work Piazza does itself: Valkey's scripts, and the JSON and search of Redis and of Valkey. */
-const BUILT_IN: ReadonlySet<string> = new Set(['lua', 'ReJSON', 'json', 'search']);
+/** Modules whose work Piazza does itself: Valkey's scripts, and the search and the types of Redis and of Valkey. */
+const BUILT_IN: ReadonlySet<string> = new Set([
+  'lua',
+  'search',
+  ...TYPE_MODULES.flatMap(({ name, group }) => [name, group]),
+]);
 
 const SEVERITIES: readonly CheckFinding['severity'][] = ['obstacle', 'warning', 'note'];
 

@@ -1,21 +1,17 @@
 /** The classes of keyspace events, which `notify-keyspace-events` selects by letter, as in Redis. */
+import type { EventClass } from '../../datatypes/data-type.ts';
+import { DATA_TYPES } from '../../datatypes/table.ts';
 
-/** Each class's letter and events. The first match wins; an event without a match is of the generic class `g`. */
-const classes: readonly (readonly [letter: string, events: RegExp])[] = [
-  ['n', /^new$/],
-  ['m', /^keymiss$/],
-  ['x', /^expired$/],
-  ['e', /^evicted$/],
-  ['$', /^(set|setrange|setbit|incrby|incrbyfloat|append|pfadd)$/],
-  ['l', /^([lr](push|pop)|l(set|insert|rem|trim)|sortstore)$/],
-  ['s', /^s/],
-  ['h', /^h/],
-  ['z', /^(z|geo)/],
-  ['t', /^x/],
-  ['d', /^json\./],
+/** The first match wins; an event without a match is of the generic class `g`. */
+const classes: readonly EventClass[] = [
+  { letter: 'n', names: /^new$/ },
+  { letter: 'm', names: /^keymiss$/ },
+  { letter: 'x', names: /^expired$/ },
+  { letter: 'e', names: /^evicted$/ },
+  ...DATA_TYPES.map(({ events }) => events),
 ];
 
-const classOf = (event: string): string => classes.find(([, events]) => events.test(event))?.[0] ?? 'g';
+const classOf = (event: string): string => classes.find(({ names }) => names.test(event))?.letter ?? 'g';
 
 /** `wanted` is the normalised setting, in which `A` stands for all classes except `n` and `m`. */
 export function isWanted(wanted: string, event: string): boolean {

@@ -7,19 +7,10 @@
 import { Pairs, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Facts } from '../../commands/facts.ts';
+import type { Module } from '../../datatypes/data-type.ts';
+import { TYPE_MODULES } from '../../datatypes/table.ts';
 
-interface Module {
-  readonly name: string;
-  /** 20809 is 2.8.9. */
-  readonly version: number;
-  /** The group of the module's commands in `facts.ts`. */
-  readonly group: string;
-}
-
-const MODULES: readonly Module[] = [
-  { name: 'ReJSON', version: 20_809, group: 'json' },
-  { name: 'search', version: 21_020, group: 'search' },
-];
+const MODULES: readonly Module[] = [...TYPE_MODULES, { name: 'search', version: 21_020, group: 'search' }];
 
 interface Server {
   readonly hasSearch?: boolean;
