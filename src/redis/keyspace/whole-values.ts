@@ -7,7 +7,7 @@ import type { Entry } from './entry.ts';
 import { lifetimeOf, withoutExpired } from './field-times.ts';
 import { isLarge, largeIn } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
-import { asRecord } from './pages/whole-collection.ts';
+import { asRecord, copyOf } from './pages/whole-collection.ts';
 import { type Contents, encodeContents, markTable } from './record.ts';
 import { WRONG_TYPE, TOO_MUCH } from './refusal.ts';
 import type { TypeOfRecord, StoredType } from './stored-type.ts';
@@ -21,6 +21,7 @@ interface Keys extends Conditions {
   readonly now: Stamp;
   readonly expiredUpTo: Stamp;
   readonly pages: Pages;
+  readonly writtenBytesMax: number;
   readonly typeOfRecord: TypeOfRecord;
   noteLapse(time: number): void;
   put(name: Key, entry: Entry): void;
@@ -45,6 +46,10 @@ export function wholeOf(found: Entry, writeSet: Keys): Entry {
   return { ...found, value: withoutExpired(record, writeSet.expiredUpTo) };
 }
 
+/** Copies the pages of a large value, and returns the value for the copy's key. */
+export const copyOfLarge = (value: Buffer, { typeOfRecord, pages, writtenBytesMax }: Keys): Buffer =>
+  copyOf(largeIn(typeOfRecord(value), value, pages), pages, writtenBytesMax);
+
 /** A collection that a command has computed, such as the result of SUNIONSTORE. */
 export interface NewCollection extends Contents {
   readonly type: StoredType;
@@ -54,7 +59,8 @@ export interface NewCollection extends Contents {
   readonly isTable?: boolean;
 }
 
-export function storeWhole(name: Key, collection: NewCollection, writeSet: Keys): void {
+/** Replaces the key's value with a collection. */
+export function storeWhole(writeSet: Keys, name: Key, collection: NewCollection): void {
   checkLengths(collection.texts, writeSet);
   writeSet.delete(name);
   if (collection.texts.length === 0 && !collection.type.keepsEmpty) return;

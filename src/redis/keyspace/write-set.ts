@@ -53,23 +53,15 @@ import { isGone } from './field-times.ts';
 import type { Lookups } from './lookups.ts';
 import { type Borrowed, borrowed, type Open, Opened } from './opened.ts';
 import { removePage, type Under } from './pages/write-set-pages.ts';
-import { isLargeEntry, type Large, largeIn, rootsOf, save } from './pages/large.ts';
+import { isLargeEntry, type Large, rootsOf, save } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
-import { copyOf } from './pages/whole-collection.ts';
 import type { TypeOfRecord } from './stored-type.ts';
 import type { Underlying } from './underlying.ts';
 import { ELSEWHERE, TOO_LONG, TOO_MUCH, NO_SEARCH } from './refusal.ts';
 import type { Data } from './data.ts';
 import { isPast, NEVER, NO_TIME } from './time.ts';
-import {
-  storeWhole,
-  wholeOf,
-  wholeStringOf,
-  movedToPages,
-  needsPages,
-  type NewCollection,
-} from './whole-values.ts';
+import { wholeOf, wholeStringOf, movedToPages, needsPages, copyOfLarge } from './whole-values.ts';
 
 export type { Effect, Entry } from './entry.ts';
 
@@ -304,11 +296,7 @@ export class WriteSet implements Data, ReadView {
   copyOf(entry: Entry): Entry {
     if (!isLargeEntry(entry)) return entry;
     this.writeWhole();
-    const value = copyOf(
-      largeIn(this.typeOfRecord(entry.value), entry.value, this.pages),
-      this.pages,
-      this.writtenBytesMax,
-    );
+    const value = copyOfLarge(entry.value, this);
     this.#collections.notePlanted(rootsOf(value));
     return { ...entry, value };
   }
@@ -428,11 +416,6 @@ export class WriteSet implements Data, ReadView {
     const value = save(large);
     if (large.version === 0) this.#collections.notePlanted(rootsOf(value));
     this.put(name, { value, isCollection: true, expiresAt });
-  }
-
-  /** Replaces the key's value with a collection. */
-  store(name: Key, collection: NewCollection): void {
-    storeWhole(name, collection, this);
   }
 
   /** Returns whether the key was there. */

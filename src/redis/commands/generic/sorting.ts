@@ -6,6 +6,7 @@ import { noteWork } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type Key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
+import { storeWhole } from '../../keyspace/whole-values.ts';
 import { weightOf } from '../../resp/parse/double.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
 import { read, type Row, write } from '../../datatypes/row.ts';
@@ -139,7 +140,7 @@ const sort: Write = (args, writeSet) => {
   const texts = answerTo(args, options, writeSet);
   if (options.destination === undefined) return texts;
   const stored = texts.map((text) => text ?? EMPTY);
-  writeSet.store(key(options.destination), {
+  storeWhole(writeSet, key(options.destination), {
     type: List.type,
     isOutgrown: false,
     texts: stored,

@@ -1,6 +1,7 @@
 /** SDIFF, SINTER and SUNION, their STORE variants, and SINTERCARD. */
 import { key } from '../../../common/ids.ts';
 import { Failure, Members } from '../../../common/reply.ts';
+import { storeWhole } from '../../keyspace/whole-values.ts';
 import { read, type Row, write } from '../row.ts';
 import { countOf, noKeys } from '../../resp/parse/count.ts';
 import type { Write } from '../../keyspace/write-set.ts';
@@ -101,7 +102,7 @@ const storing =
   (args, writeSet) => {
     const sets = setsOf(args.slice(2), writeSet);
     const { encoding, members } = arrange(combine(sets), writeSet.encodingLimits, sets);
-    writeSet.store(key(argument(args, 1)), {
+    storeWhole(writeSet, key(argument(args, 1)), {
       type: MemberSet.type,
       isOutgrown: encoding !== 'intset',
       isTable: encoding === 'hashtable' && writeSet.supports('set-encodings'),

@@ -2,6 +2,7 @@
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { key, type Key } from '../../../common/ids.ts';
 import { Double, type Reply, Rows } from '../../../common/reply.ts';
+import { storeWhole } from '../../keyspace/whole-values.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
 import { namesBy, type Shape, writeName } from '../listing.ts';
@@ -45,6 +46,6 @@ export const scoreAnswer = (score: number | undefined): Reply =>
  * be sorted.
  */
 export function store(name: Key, members: readonly Scored[], writeSet: WriteSet): number {
-  writeSet.store(name, collectionOfScored(members, writeSet.encodingLimits.zset));
+  storeWhole(writeSet, name, collectionOfScored(members, writeSet.encodingLimits.zset));
   return members.length;
 }

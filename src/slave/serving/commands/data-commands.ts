@@ -15,7 +15,6 @@
  */
 import type { KeyChange } from '../../../common/key-change.ts';
 import { LargeKeys } from '../../../redis/frontend/connections/large-keys.ts';
-import { LARGE_COMMAND_BYTES } from '../../../redis/frontend/connections/admission.ts';
 import { scaledToMemory } from '../../../common/memory/limits.ts';
 import { keysOf, slotOfKeys } from '../../../redis/commands/check.ts';
 import { type CommandSpec, type Run, runOf, isOnOnlyPartition } from '../../../redis/commands/registry.ts';
@@ -30,6 +29,7 @@ import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { partitionOf, slotsOf } from '../../../common/slot.ts';
 import { after, type Instant, type Stamp } from '../../../common/time.ts';
+import { awaitsRoom, isCopyOf, unsure } from '../reads/reply-checks.ts';
 import {
   isWorthAsking,
   mayReadHere,
@@ -44,7 +44,7 @@ import { isRefusal, type LinkLane, type Sender } from '../links/link-order.ts';
 import { CLUSTERDOWN, TRYAGAIN } from '../../replication/history.ts';
 import type { Once } from '../../log/dedup-table.ts';
 import type { Answer, Published } from '../../replication/outbox.ts';
-import { hasLapsed, isFenced, isCaughtUp } from '../../replication/replica.ts';
+import { hasLapsed, isFenced } from '../../replication/replica.ts';
 import { ReplyParts } from '../reads/reply-parts.ts';
 import type { Waiter } from '../blocking/waiters.ts';
 import {
@@ -89,11 +89,6 @@ export interface DataHost extends BatchHost {
 }
 
 const inForm = (once: Once, { protocol }: Answering): Once => (protocol === 3 ? { protocol, ...once } : once);
-
-const awaitsRoom = (connection: Answering, reply: Reply | 'later'): boolean =>
-  Buffer.isBuffer(reply) &&
-  reply.length > LARGE_COMMAND_BYTES &&
-  connection.awaitsRoom?.(reply.length) === true;
 
 interface Taking {
   /** Whether the reply includes a timing trace. */
@@ -516,16 +511,7 @@ export class DataCommands {
   }
 }
 
-const isCopyOf = ({ replicas }: State, index: Partition): boolean => {
-  const replica = replicas[index];
-  return replica !== undefined && isCaughtUp(replica);
-};
-
 const bytesOf = (args: readonly Buffer[]): number => args.reduce((sum, { length }) => sum + length, 0);
-
-/** The reply after a system suspend: a read must be retried, since its leases may have expired (P5). */
-const unsure = ({ isWrite }: InFlight, reply: Reply): Reply =>
-  isWrite || reply instanceof Failure ? reply : TRYAGAIN;
 
 /**
  * Whether a read may be evaluated again: only if no later command of its client, even an answered one, went to this
