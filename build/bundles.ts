@@ -11,10 +11,11 @@
  * The laboratory also works as a static page, without a server of ours: copy lab.html, lab.js, world.js and lab.css.
  */
 import { createHash } from 'node:crypto';
-import { copyFile, mkdir, readFile } from 'node:fs/promises';
+import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 
 import { build, type Plugin } from 'esbuild';
 
+import { licensesOf } from './licenses.ts';
 import { buildPrograms } from './programs.ts';
 import { forBrowsers, worldOptions } from './world.ts';
 
@@ -32,22 +33,22 @@ const entriesApart: Plugin = {
 };
 
 await mkdir(TARGET, { recursive: true });
-await Promise.all([buildPrograms('dist'), build(worldOptions(TARGET))]);
+const [programs, worker] = await Promise.all([buildPrograms('dist'), build(worldOptions(TARGET))]);
 const world = await readFile(`${TARGET}/world.js`);
-await Promise.all([
-  ...['index.html', 'lab.html'].map((name) => copyFile(`src/dashboard/page/${name}`, `${TARGET}/${name}`)),
-  build({
-    ...forBrowsers,
-    outdir: TARGET,
-    entryPoints: [
-      { out: 'ring', in: 'src/dashboard/io/main.tsx' },
-      { out: 'tree', in: 'src/dashboard/data/tree/io/entry.tsx' },
-      { out: 'reports', in: 'src/dashboard/reports/io/entry.tsx' },
-      { out: 'lab', in: 'src/dashboard/lab/io/main.tsx' },
-      ...['style', 'tree', 'lab'].map((name) => ({ out: name, in: `src/dashboard/page/${name}.css` })),
-    ],
-    plugins: [entriesApart],
-    // Links to a run are valid for one build of the world.
-    define: { BUILD: JSON.stringify(createHash('sha256').update(world).digest('hex').slice(0, 8)) },
-  }),
-]);
+for (const name of ['index.html', 'lab.html'])
+  await copyFile(`src/dashboard/page/${name}`, `${TARGET}/${name}`);
+const pages = await build({
+  ...forBrowsers,
+  outdir: TARGET,
+  entryPoints: [
+    { out: 'ring', in: 'src/dashboard/io/main.tsx' },
+    { out: 'tree', in: 'src/dashboard/data/tree/io/entry.tsx' },
+    { out: 'reports', in: 'src/dashboard/reports/io/entry.tsx' },
+    { out: 'lab', in: 'src/dashboard/lab/io/main.tsx' },
+    ...['style', 'tree', 'lab'].map((name) => ({ out: name, in: `src/dashboard/page/${name}.css` })),
+  ],
+  plugins: [entriesApart],
+  // Links to a run are valid for one build of the world.
+  define: { BUILD: JSON.stringify(createHash('sha256').update(world).digest('hex').slice(0, 8)) },
+});
+await writeFile('dist/THIRD-PARTY-LICENSES.txt', licensesOf([...programs, worker, pages]));

@@ -1,29 +1,33 @@
 /**
  * V8's code cache for the bundles of the programs, so that a start need not parse and compile them.
  *
- *     main.js (`launcher.ts`) ─► main.cjs, with the bytecode in main.cache
+ *     main.js (`launcher.ts`) ─► main.cjs, with the bytecode in main.cache ─► shared/chunk-….cjs, each with its own cache
  *
  * V8 checks its version, its flags and the length of the source. Any other mismatch can crash it. So a cache begins with a checksum
- * of the bundle, of the bytecode, and of the build of Node that made it. If that differs, the bundle is loaded as any other module.
+ * of the bundle, of the bytecode, and of the build of Node that made it. If that differs, the bundle is compiled from its text.
  */
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 
 const CHECKSUM_BYTES = 4;
 
-type Program = (require: NodeJS.Require, filename: string) => void;
+type Bundle = (require: (id: string) => unknown, module: { exports: unknown }, filename: string) => void;
 
 const cacheOf = (bundle: string): string => bundle.replace(/\.cjs$/, '.cache');
 
-const wrapped = (source: Buffer): string => `(function (require, __filename) { ${source.toString()}\n})`;
+const wrapped = (source: Buffer): string =>
+  `(function (require, module, __filename) { ${source.toString()}\n})`;
+
+const { versions, platform, arch, config, execPath } = process;
+let nodeChecksum: number | undefined;
 
 function checksumOf(source: Buffer, bytecode: Buffer): number {
-  const { versions, platform, arch, config, execPath } = process;
-  const node = JSON.stringify([versions, platform, arch, config, statSync(execPath).size]);
-  return crc32(bytecode, crc32(source, crc32(node)));
+  nodeChecksum ??= crc32(JSON.stringify([versions, platform, arch, config, statSync(execPath).size]));
+  return crc32(bytecode, crc32(source, nodeChecksum));
 }
 
 /** Compiles every function of the bundle, and runs none. */
@@ -49,18 +53,30 @@ function cacheIn(file: string): Buffer {
 }
 
 /** Undefined if the bundle has no cache, or one that is damaged or was made for another bundle or another Node. */
-export function cachedScriptOf(bundle: string): Script | undefined {
+export function cachedScriptOf(bundle: string, source = readFileSync(bundle)): Script | undefined {
   const cache = cacheIn(cacheOf(bundle));
-  const source = readFileSync(bundle);
   const cachedData = cache.subarray(CHECKSUM_BYTES);
   if (cachedData.length === 0 || cache.readUInt32LE() !== checksumOf(source, cachedData)) return undefined;
   return new Script(wrapped(source), { filename: bundle, cachedData });
 }
 
-export function runBundle(bundle: string): void {
+const loaded = new Map<string, unknown>();
+
+/** Runs a bundle or chunk once, and returns its exports. Chunks import each other by relative paths, and in no cycle. */
+function load(bundle: string): unknown {
+  if (loaded.has(bundle)) return loaded.get(bundle);
+  const source = readFileSync(bundle);
+  const script = cachedScriptOf(bundle, source) ?? new Script(wrapped(source), { filename: bundle });
+  const run = script.runInThisContext() as Bundle; // `wrapped` has made this function.
   const require = createRequire(bundle);
+  const module = { exports: {} };
+  run((id): unknown => (id.startsWith('.') ? load(join(dirname(bundle), id)) : require(id)), module, bundle);
+  loaded.set(bundle, module.exports);
+  return module.exports;
+}
+
+export function runBundle(bundle: string): void {
   // Node applies source maps only to the modules that it loads itself.
-  const script = process.sourceMapsEnabled ? undefined : cachedScriptOf(bundle);
-  if (script === undefined) require(bundle);
-  else (script.runInThisContext() as Program)(require, bundle); // As `wrapped` has made it.
+  if (process.sourceMapsEnabled) createRequire(bundle)(bundle);
+  else load(bundle);
 }

@@ -28,6 +28,7 @@ const standIns: Plugin = {
 export const forBrowsers = {
   bundle: true,
   minify: true,
+  metafile: true,
   format: 'esm',
   target: ['chrome123', 'firefox120', 'safari17.5'],
   logLevel: 'warning',

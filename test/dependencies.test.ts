@@ -1,25 +1,47 @@
-/**
- * Users get the packages that are tested. npm ignores the lock file of a package that it installs, so package.json says
- * the same.
- */
+/** package.json names the packages that the source uses, and users get each of them: installed by npm, or bundled. */
 import { expect } from 'chai';
 
+import { LAZY_PACKAGES } from '../build/packages.ts';
 import packageLock from '../package-lock.json' with { type: 'json' };
 import packageJson from '../package.json' with { type: 'json' };
+import { filesBelow, packagesOf, textOf } from './support/source-tree.ts';
 
-interface Locked {
-  readonly version: string;
-  readonly dev?: boolean;
-  /** It is for one platform, and the package that it belongs to names its version. */
-  readonly os?: readonly string[];
-}
+const sources = [...filesBelow('src', '.ts'), ...filesBelow('src', '.tsx')];
+const installed = { ...packageJson.dependencies, ...packageJson.optionalDependencies };
 
-describe('what is installed with Piazza', () => {
-  it('is named with the version that is tested, also what other packages need', () => {
-    const named = { ...packageJson.dependencies, ...packageJson.optionalDependencies };
-    const places = Object.entries(packageLock.packages as unknown as Readonly<Record<string, Locked>>);
-    const installed = places.filter(([place, { dev, os }]) => place !== '' && !dev && os === undefined);
-    const tested = installed.map(([place, { version }]) => [place.replace('node_modules/', ''), version]);
-    expect(named).to.include(Object.fromEntries(tested));
+const imported = sources.flatMap(packagesOf).filter((name) => !name.startsWith('node:'));
+
+/** The packages that are loaded through `createRequire`, which the bundler does not follow. */
+const required = sources
+  .map(textOf)
+  .filter((text) => text.includes('createRequire('))
+  .flatMap((text) =>
+    [...text.matchAll(/(?:\bload|\brequire|\.url\))\(\s*'([^']+)'/g)].map(([, name]) => name),
+  );
+
+describe('packages', () => {
+  it('that the source uses are named in package.json', () => {
+    const named = Object.keys({ ...installed, ...packageJson.devDependencies });
+    expect(named).to.include.members([...imported, ...required]);
+  });
+
+  it('that npm installs for users are used by the source', () => {
+    expect([...imported, ...required]).to.include.members(Object.keys(installed));
+  });
+
+  // npm ignores the lock file of a package that it installs.
+  it('that npm installs for users are pinned to the tested versions', () => {
+    const locked: Readonly<Record<string, { readonly version: string }>> = packageLock.packages;
+    for (const [name, version] of Object.entries(installed))
+      expect(version, name).to.equal(locked[`node_modules/${name}`]?.version);
+  });
+
+  it('that are loaded on demand are installed, or have a bundle', () => {
+    const others = new Set(required.filter((name = '') => !(name in installed)));
+    expect([...others]).to.have.members(LAZY_PACKAGES.map((entry) => entry.in));
+  });
+
+  it('are locked without the address of a registry', () => {
+    expect(textOf('package-lock.json')).not.to.include('"resolved"');
   });
 });

@@ -205,19 +205,14 @@ describe('the house', () => {
       expect(importsThat((_from, to) => !to.startsWith('src/'))).to.deep.equal([]);
     });
 
-    // A development dependency is not there on a user's machine.
-    it('name only packages that a user gets', () => {
-      const shipped = Object.keys(packageJson.dependencies);
-      // The pages are bundled with what they need.
-      const isBundled = (file: string): boolean => file.startsWith('src/dashboard/');
-      const missing = sources
-        .filter((file) => !isBundled(file))
-        .flatMap((file) =>
-          packagesOf(file)
-            .filter((name) => !name.startsWith('node:') && !shipped.includes(name))
-            .map((name) => `${file} → ${name}`),
+    // Programs copy what they import from a shared chunk (build/chunks.ts), and would miss a later assignment.
+    it('never name a variable that can be assigned', () => {
+      const listsVariable = (file: string): boolean =>
+        [...textOf(file).matchAll(/^let (\w+)/gm)].some(([, name = '']) =>
+          new RegExp(`^export \\{[^}]*\\b${name}\\b`, 'm').test(textOf(file)),
         );
-      expect(missing).to.deep.equal([]);
+      expect(linesThat(sources, (line) => /^export (let|var) /.test(line))).to.deep.equal([]);
+      expect(sources.filter(listsVariable)).to.deep.equal([]);
     });
 
     // The tree keeps duplicates, throws when empty and stops on a truthy return: two files know how to live with it.

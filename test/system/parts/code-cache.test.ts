@@ -46,6 +46,17 @@ describe('the code cache', () => {
     ]);
   });
 
+  it('runs a shared chunk once, whichever of its importers have a cache', async () => {
+    writeFileSync(at('shared.cjs'), 'module.exports = {};');
+    writeFileSync(at('uncached.cjs'), `module.exports = require('./shared.cjs');`);
+    writeFileSync(
+      at('main.cjs'),
+      `console.log(String(require('./shared.cjs') === require('./uncached.cjs')));`,
+    );
+    for (const name of ['shared.cjs', 'main.cjs']) writeCodeCache(at(name));
+    expect([await run(), await run('--enable-source-maps')]).to.deep.equal(['true\n', 'true\n']);
+  });
+
   it('is left aside after a change of the bundle that keeps its length', async () => {
     writeFileSync(at('main.cjs'), readFileSync(at('main.cjs'), 'utf8').replace('one', 'two'));
     expect(await run()).to.equal('main.cjs two');

@@ -38,6 +38,20 @@ console.log(done);
 await piazza.close();
 `;
 
+/** Makes a server use a regular expression and a stemmer. */
+const LAZY_PROGRAM = `
+require('piazza/testing').startPiazza().then(async (piazza) => {
+  const client = new (require(process.argv[2]).Redis)(piazza.url, { protocol: 2 });
+  await client.call('FT.CREATE', 'index', 'SCHEMA', 'text', 'TEXT');
+  await client.hset('hash', 'text', 'running');
+  await client.call('JSON.SET', 'json', '$', '["running","still"]');
+  const [count] = await client.call('FT.SEARCH', 'index', 'runs');
+  console.log(await client.call('JSON.GET', 'json', '$[?(@ =~ "^r.n+")]'), String(count));
+  client.disconnect();
+  await piazza.stop();
+});
+`;
+
 /** The test suite of an application, in TypeScript. Both of its clients must go on after every failover. */
 const suiteWith = (imports: string): string => `
 ${imports}
@@ -127,12 +141,9 @@ interface Listed {
   readonly dependencies?: Readonly<Record<string, Listed>>;
 }
 
-/** All that is there, as `name@version`. What other platforms need has no version. */
-const versionsIn = ({ dependencies = {} }: Listed): readonly string[] =>
-  Object.entries(dependencies).flatMap(([name, entry]) => [
-    ...(entry.version === undefined ? [] : [`${name}@${entry.version}`]),
-    ...versionsIn(entry),
-  ]);
+/** The direct dependencies, as `name@version`. */
+const versionsIn = ({ dependencies = {} }: Listed = {}): readonly string[] =>
+  Object.entries(dependencies).map(([name, { version = '' }]) => `${name}@${version}`);
 
 /** All that the lock file names, in the same form. */
 const testedVersions = Object.entries(packageLock.packages).map(
@@ -171,9 +182,13 @@ describe('a package that is installed', function () {
       await npm(home, 'install', await origin());
 
       const { stdout: list } = await npm(home, 'ls', '--all', '--json');
-      const [piazza, ...others] = versionsIn(JSON.parse(list) as Listed);
-      expect(piazza).to.match(/^piazza@/);
-      expect(testedVersions).to.include.members(others);
+      const versions = versionsIn((JSON.parse(list) as Listed).dependencies?.['piazza']);
+      expect(versions.join()).to.include('lmdb@');
+      expect(testedVersions).to.include.members(versions);
+      const licenses = readFileSync(join(home, 'node_modules/piazza/dist/THIRD-PARTY-LICENSES.txt'), 'utf8');
+      const bundled = [...licenses.matchAll(/^={80}\n(\S+) (\S+)/gm)].map((head) => head.slice(1).join('@'));
+      expect(bundled.join()).to.include('yargs@').and.include('re2js@').and.include('preact@');
+      expect(testedVersions).to.include.members(bundled);
 
       writeFileSync(join(home, 'use.mts'), PROGRAM);
       const types = [...TYPES, '--typeRoots', resolve('node_modules/@types')];
@@ -205,6 +220,13 @@ describe('a package that is installed', function () {
       expectStartWithDebianConf(join(dir, way)),
     );
   }
+
+  it('loads packages on demand that npm has not installed', async () => {
+    const cwd = join(dir, 'npm-pack');
+    writeFileSync(join(cwd, 'lazy.cjs'), LAZY_PROGRAM);
+    const { stdout } = await run(process.execPath, ['lazy.cjs', resolve('node_modules/ioredis')], { cwd });
+    expect(stdout).to.equal('["running"] 1\n');
+  });
 
   it('starts clusters for two test suites at once', () => expectTwoSuitesAtOnce(join(dir, 'npm-pack')));
 });

@@ -3,7 +3,10 @@
  * AWS SDK's provider chain fetches and renews all other kinds: assumed roles, SSO, `credential_process`, web identity,
  * and container or instance roles.
  */
+import { createRequire } from 'node:module';
 import { Readable } from 'node:stream';
+
+import type * as Library from '@aws-sdk/credential-provider-node';
 
 import { oneLine } from '../../../common/io/log.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
@@ -58,9 +61,11 @@ const FETCH_MS_MAX = 90_000;
 
 const NONE_FOUND = 'Could not load credentials from any providers';
 
+const load = createRequire(import.meta.url);
+
 export class Credentials {
   readonly #deps: CredentialsDeps;
-  #chain: Promise<Chain> | undefined;
+  #chain: Chain | undefined;
 
   constructor(deps: CredentialsDeps) {
     this.#deps = deps;
@@ -83,7 +88,7 @@ export class Credentials {
     const { signal, fetchMsMax: ms = FETCH_MS_MAX } = this.#deps;
     const chain = (this.#chain ??= this.#newChain());
     try {
-      const { accessKeyId, secretAccessKey, sessionToken } = await bounded({ ms, signal }, await chain);
+      const { accessKeyId, secretAccessKey, sessionToken } = await bounded({ ms, signal }, chain);
       return { accessKeyId, secretAccessKey, ...(sessionToken !== undefined && { sessionToken }) };
     } catch (error) {
       if (this.#chain === chain) this.forget();
@@ -91,10 +96,10 @@ export class Credentials {
     }
   }
 
-  /** Imports the library lazily: it is slow to load, and fixed keys do not need it. */
-  async #newChain(): Promise<Chain> {
+  /** Loads the library lazily: it is slow to load, and fixed keys do not need it. */
+  #newChain(): Chain {
     const { env, region, http } = this.#deps;
-    const library = await import('@aws-sdk/credential-provider-node');
+    const library = load('@aws-sdk/credential-provider-node') as typeof Library; // The package declares these types.
     const quiet = (): undefined => undefined;
     const warn = (line: unknown): void => this.#deps.complain(oneLine(String(line)));
     const requestHandler = { handle: (request: SdkRequest) => relay(http, request) };
