@@ -1,14 +1,21 @@
 #!/bin/sh
-# The launcher behind the scripts of package.json: builds what a task needs, and then becomes the task, so that signals and the
-# exit status are the task's own.
+# Runs the scripts of package.json whose first argument chooses a task. It builds what the task needs, and then becomes the
+# task, so that signals and the exit status are the task's own.
 #
 #   npm run bench -- failover --kills 5    test/benchmarks/failover.ts; without a name, the comparison with Redis and etcd
 #   npm run demo -- queue                  test/demos/queue.ts
 #   npm run nemesis -- damages             test/nemesis/trials/damages.ts; without a name, test/nemesis/run.ts
 #   npm run build -- sim                   only bundles the simulator, into dist/.simulation
+#   npm run format -- --check              changes no file
 #
-# A file is a benchmark or a demo if its head shows that command line. With npm's --ignore-scripts nothing is built first.
+# With npm's --ignore-scripts nothing is built first.
 set -eu
+
+BENCHMARKS='archive busy churn copying costs elastic everyday failover growth healing holding json judge large
+  large-values latency majority master-failover moves moving-in peers planning replication scripts
+  scrub search secret simulation throughput watching'
+DEMOS='counting damage machines move-by-scan move-in moving queue sentinel streams two-phase'
+TRIALS='archive archive-bases console damages memory scenarios sick'
 
 build_programs() {
   tsc -p tsconfig.build.json
@@ -33,21 +40,16 @@ build_and_run() {
   run "$@"
 }
 
-simulate() {
-  first build_simulator
-  exec node --enable-source-maps --max-semi-space-size=64 "$@"
-}
-
 # refuse NAME NAMES
 refuse() {
   echo "${1:+There is no \"$1\". }Type: npm run $task -- NAME, where NAME is one of:" $2 >&2
   exit 2
 }
 
-# expect_in FOLDER NAME
-expect_in() {
-  names=$(sed -n "s/^ \* *npm run $task -- \([a-z][a-z-]*\).*/\1/p" "$1"/*.ts | sort -u)
-  echo "$names" | grep -qxF -e "$2" || refuse "$2" "$names"
+# expect_among NAMES
+expect_among() {
+  for known in $1; do [ "$known" != "$name" ] || return 0; done
+  refuse "$name" "$1"
 }
 
 task=$1
@@ -68,14 +70,6 @@ case $task in
       *) refuse "$name" 'programs sim' ;;
     esac
     ;;
-  start)
-    first build_programs
-    exec node dist/coordination/main.js --with-slaves 3 "$@"
-    ;;
-  test) build_and_run test/runner/run.ts "$@" ;;
-  pictures) build_and_run test/browser/pictures.ts "$@" ;;
-  sim) simulate dist/.simulation/simulation/run.js "$@" ;;
-  lab) build_and_run test/simulation/lab/open.ts "$@" ;;
   compare)
     case $name in
       '' | interleaving) build_and_run "test/comparison/$name/run.ts" "$@" ;;
@@ -84,7 +78,7 @@ case $task in
     ;;
   nemesis)
     [ -n "$name" ] || build_and_run test/nemesis/run.ts "$@"
-    expect_in test/nemesis/trials "$name"
+    expect_among "$TRIALS"
     build_and_run "test/nemesis/trials/$name.ts" "$@"
     ;;
   format)
@@ -99,13 +93,17 @@ case $task in
     esac
     ;;
   demo)
-    expect_in test/demos "$name"
+    expect_among "$DEMOS"
     build_and_run "test/demos/$name.ts" "$@"
     ;;
   bench)
-    expect_in test/benchmarks "${name:=peers}"
+    name=${name:-peers}
+    expect_among "$BENCHMARKS"
     case $name in
-      simulation) simulate dist/.simulation/benchmarks/simulation.js "$@" ;;
+      simulation)
+        first build_simulator
+        exec node --enable-source-maps --max-semi-space-size=64 dist/.simulation/benchmarks/simulation.js "$@"
+        ;;
       scripts)
         first build_programs
         first bundle test/benchmarks/scripts.ts --outdir=dist/.benchmarks

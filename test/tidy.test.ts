@@ -24,7 +24,7 @@ const sources = [...filesBelow('src', '.ts'), ...filesBelow('src', '.tsx')];
 const tests = filesBelow('test', '.ts');
 const code = [...sources, ...tests];
 
-/** The names that `build/run.sh` takes for a task: those that the head of a file in this folder shows. */
+/** The names that the heads of the files in this folder show for a task. */
 const namesFor = (task: string, folder: string): readonly string[] =>
   filesBelow(folder, '.ts').flatMap((file) =>
     [...textOf(file).matchAll(new RegExp(`^ \\* *npm run ${task} -- ([a-z][a-z-]*)`, 'gm'))].map(
@@ -304,11 +304,18 @@ describe('the house', () => {
     });
   });
 
-  describe('package.json', () => {
-    // `npm run` lists them on one screen. A benchmark or a demo needs none: `build/run.sh` finds it by its name.
-    it('has at most 25 scripts', () => {
-      expect(Object.keys(packageJson.scripts)).to.have.length.of.at.most(25);
-    });
+  describe('scripts', () => {
+    // The head of a file shows its command line, which works only if build/run.sh lists the name.
+    for (const [list, task, folder] of [
+      ['BENCHMARKS', 'bench', 'test/benchmarks'],
+      ['DEMOS', 'demo', 'test/demos'],
+      ['TRIALS', 'nemesis', 'test/nemesis/trials'],
+    ] as const) {
+      it(`list the names of ${folder} in build/run.sh`, () => {
+        const [, names = ''] = new RegExp(`^${list}='([^']*)'`, 'm').exec(textOf('build/run.sh')) ?? [];
+        expect(names.split(/\s+/)).to.have.members([...new Set(namesFor(task, folder))]);
+      });
+    }
   });
 
   describe('comments', () => {

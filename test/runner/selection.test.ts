@@ -17,8 +17,8 @@ describe('the selection of tests', () => {
   });
 
   it('is run by CI without a filter', () => {
-    expect(packageJson.scripts.test).to.match(/run\.sh test$/);
-    expect(packageJson.scripts['test:long']).to.match(/run\.sh test long$/);
+    expect(packageJson.scripts.test).to.match(/runner\/run\.ts$/);
+    expect(packageJson.scripts['test:long']).to.match(/runner\/run\.ts long$/);
     expect(textOf('.ci/run')).to.match(/^run_tests .* npm test$/m);
     expect(textOf('.ci/run')).to.match(/^run_tests .* npm run --ignore-scripts test:long$/m);
   });
