@@ -26,7 +26,8 @@ describe('packages', () => {
   });
 
   it('that npm installs for users are used by the source', () => {
-    expect([...imported, ...required]).to.include.members(Object.keys(installed));
+    // msgpackr-extract is the native part of msgpackr, which would accept an untested version of it.
+    expect([...imported, ...required, 'msgpackr-extract']).to.include.members(Object.keys(installed));
   });
 
   // npm ignores the lock file of a package that it installs.
