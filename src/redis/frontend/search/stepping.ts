@@ -26,6 +26,8 @@ function cutShort(reply: Reply): Reply {
 
 const hasWritten = ({ kind }: CommandSpec, progress: string): boolean => kind === 'write' && progress !== '';
 
+const userDeleted = new Failure('NOPERM the user was deleted while the command was running');
+
 /** The longest pause between two steps, which is how late a search may notice a failover. */
 const BACKOFF_MS_MAX = 1_000;
 
@@ -77,6 +79,7 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
     const ticket = client.connection.defer();
     const suspended = new SuspendedCommand(client.connection, (why) => {
       if (why === 'user-changed') running.denial = this.#deps.denialOf(client, spec, args);
+      else if (why === 'user-deleted') running.denial = userDeleted;
     });
     const running: Running<C> = {
       client,

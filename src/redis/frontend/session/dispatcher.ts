@@ -336,6 +336,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     const user = this.#aclGuard.userNow(connection);
     if (before !== undefined && (user === undefined || !this.subscribers.isFit(connection, user))) {
       this.subscribers.forget(connection);
+      if (user === undefined) connection.suspended?.interrupt('user-deleted');
       return connection.closeAfterReplies();
     }
     connection.user = user;

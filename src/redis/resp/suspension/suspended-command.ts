@@ -20,6 +20,7 @@ export type Interruption =
   | 'closing'
   | 'closed'
   | 'user-changed'
+  | 'user-deleted'
   /** All of the client's deferred commands have their replies. */
   | 'drained';
 

@@ -191,6 +191,18 @@ describe('a command that has waited long for a build', () => {
     expect(reports).to.deep.equal([true]);
   });
 
+  it('gives no results to a user who is deleted meanwhile', () => {
+    const slave = new SearchingSlave();
+    slave.write(...documents(200), create('i'));
+    const client = slave.client();
+    const { dispatcher } = slave.slave.commands;
+    dispatcher.accounts.replace(usersFrom(['user gone on nopass ~* +@all']));
+    client.say('AUTH gone any', count('i'));
+    dispatcher.accounts.replace(usersFrom([]));
+    dispatcher.usersChanged();
+    expect(slave.hear(client, 1)[0]).to.match(/^-NOPERM/);
+  });
+
   for (const [rules, reply] of [
     ['-ft.search', /^-NOPERM/],
     ['-get', /:200$/],
