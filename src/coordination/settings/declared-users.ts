@@ -33,14 +33,14 @@ import {
   type Edit,
   edited,
   gainedBy,
-  gainsRights,
   loginsOf,
+  namesChangedBy,
   namesWithSameLogin,
   passwordsOf,
   rotatedBy,
   withoutPasswords,
-  withUnchangedEdited,
 } from './users-edit.ts';
+import { sharedRights } from '../../redis/acl/stricter.ts';
 
 export interface Declared {
   readonly all: Users;
@@ -54,6 +54,9 @@ interface Known extends Declared {
 
 /** How many lacking logins are remembered for each server. Beyond that, the oldest count again if its file gains them. */
 const LACKS_MAX = 50_000;
+
+/** How many revoked passwords are remembered. An older one counts as new. */
+const REVOKED_MAX = 1_000;
 
 const NOTHING: Configured = { named: [], replaced: [], machines: [], files: [] };
 
@@ -79,12 +82,20 @@ export function settled(
 }
 
 /** Notes that a command has changed the users to `all`. */
-export const afterCommand = ({ all, configured }: Declared): Configured | undefined =>
-  configured && {
+export function afterCommand({ all: before, configured }: Declared, all: Users): Configured | undefined {
+  if (configured === undefined) return undefined;
+  const { saved, files, named, machines, areCommandsApart = false } = configured;
+  const declared = [saved, ...files.map((file) => file.declared)].map(usersOfFile);
+  const isApart = namesChangedBy({ before, after: all }).every(
+    (name) => !declared.some((users) => users.has(name)),
+  );
+  return {
     ...configured,
-    named: configured.named.filter((name) => all.has(name)),
-    machines: configured.machines.map((one) => ({ ...one, predatesCommand: true })),
+    named: named.filter((name) => all.has(name)),
+    areCommandsApart: isApart && (areCommandsApart || !isCommandKept(configured)),
+    machines: machines.map((one) => ({ ...one, predatesCommand: true })),
   };
+}
 
 /** The users after ACL LOAD, which ends all changes by commands. */
 export function loaded({ all, configured }: Known, file: DeclaredLines, version: number): Declared {
@@ -204,24 +215,24 @@ function afterWrite({ all, configured }: Known, write: Write | undefined): Known
     : users;
   const isChange = !areAlike(usersOfFile(left), usersOfFile(configured.saved));
   const machines = configured.machines.map((one): KnownMachine =>
-    (one.fileAt ?? 0) > savedAt ? one : { ...one, predates: 'save' },
+    (one.fileAt ?? 0) > savedAt || (!isChange && bringsNewPassword(configured, one))
+      ? one
+      : { ...one, predates: 'save' },
   );
-  const unchanged = restsOnFewFiles(configured) ? { ...configured, machines } : configured;
   const before = usersOfFile(configured.saved);
   const kept = new Set(passwordsOf(before, namesWithSameLogin(before, usersOfFile(left))));
-  const replaced = configured.replaced.filter((login) => kept.has(login));
-  const next = isChange ? { ...configured, machines, replaced } : unchanged;
+  const replaced = configured.replaced.filter((login) => !isChange || kept.has(login));
+  const next = { ...configured, machines, replaced };
   if (!isLate) return { all, configured: withSaved(next, left, savedAt) };
   return { all, configured: { ...withSaved(next, left, changedAt), ended: { ...ended, since: savedAt } } };
 }
 
-/** Whether files would undo the saved users if they agreed: some are older than a save, or let everybody in. */
-const restsOnFewFiles = (configured: Configured): boolean =>
-  configured.machines.some(
-    (one) =>
-      one.predates === 'save' ||
-      (isOpen(usersOfFile(fileOf(configured, one))) && !isOpen(usersOfFile(configured.saved))),
-  );
+/** Whether the server's file has a password that the saved users have never had, and so is no old file. */
+function bringsNewPassword(configured: Configured, one: KnownMachine): boolean {
+  const file = usersOfFile(fileOf(configured, one));
+  const known = new Set([...loginsOf(usersOfFile(configured.saved)), ...(configured.revoked ?? [])]);
+  return !isOpen(file) && passwordsOf(file, [...file.keys()]).some((login) => !known.has(login));
+}
 
 interface FileEdit {
   readonly previous: Users;
@@ -266,23 +277,24 @@ function afterEdit(
   return { all: users, configured: withSaved(next, declaredOf(after, mayBePassword), version) };
 }
 
-/** The part of an edit that changes users who are not saved, if no other file has it, or it only takes rights back. */
+/**
+ * The part of an edit that changes users who are not saved. If another file has that change already, it counts only if
+ * this file's user is in force, and adds no rights: a command may have revoked them since.
+ */
 function unsavedPartOf({ all, configured }: Known, { before, after }: Edit): Edit {
   const { saved, files, replaced } = configured;
   const inForce = withoutPasswords(all, new Set(replaced));
-  const takesBack = (user: User): boolean => {
-    const was = before.get(user.name);
-    return was !== undefined && inForce.get(user.name)?.line === was.line && !gainsRights(was, user);
-  };
   const isFirst = ({ name, line }: User): boolean =>
     files.every(({ declared }) => usersOfFile(declared).get(name)?.line !== line);
-  const counts = (user: User | undefined): boolean =>
-    user !== undefined &&
-    before.has(user.name) &&
-    !usersOfFile(saved).has(user.name) &&
-    (isFirst(user) || takesBack(user));
-  const partOf = (users: Users): Users => new Map([...users].filter(([name]) => counts(after.get(name))));
-  return { before: partOf(before), after: partOf(after) };
+  const part = { before: new Map<string, User>(), after: new Map<string, User>() };
+  for (const [name, is] of after) {
+    const was = before.get(name);
+    if (was === undefined || was.line === is.line || usersOfFile(saved).has(name)) continue;
+    if (!isFirst(is) && inForce.get(name)?.line !== was.line) continue;
+    part.before.set(name, was);
+    part.after.set(name, isFirst(is) ? is : userWith(name, { ...is, ...sharedRights(is, was) }));
+  }
+  return part;
 }
 
 /**
@@ -336,11 +348,7 @@ function agreed({ all, configured }: Known, version: number): Known {
   const isEverywhere = file === undefined || machines.every(({ digest }) => digest !== undefined);
   if (!isAgreed || !isEverywhere) return { all, configured };
   const isNew = file?.kind !== saved?.kind || !areAlike(usersOfFile(file), usersOfFile(saved));
-  const current = {
-    ...configured,
-    replaced: [],
-    machines: machines.map((one) => ({ ...one, predates: undefined })),
-  };
+  const current = { ...configured, replaced: [] };
   if (!isNew) return { all, configured: { ...current, saved: file } };
   if (!mayOverrule(configured, usersOfFile(file))) return { all, configured };
   return {
@@ -349,10 +357,15 @@ function agreed({ all, configured }: Known, version: number): Known {
   };
 }
 
-/** If an operator's file completes an agreement, the users whose passwords no command has changed follow it at once. */
+/** An agreement that an operator's file completes is in force at once, unless commands have changed a user of the files. */
 function afterAgreement({ all, configured }: Known, file: DeclaredUsers | undefined, version: number): Users {
-  if (file === undefined || configured.machines.every(({ fileAt }) => fileAt !== version)) return all;
-  return withUnchangedEdited(all, { before: usersOfFile(configured.saved), after: usersOfFile(file) });
+  const { saved, machines, areCommandsApart = false } = configured;
+  if (file === undefined || !areCommandsApart || machines.every(({ fileAt }) => fileAt !== version))
+    return all;
+  const before = usersOfFile(saved);
+  // A command's password outlasts all restarts if no file names a user.
+  if (namesWithSameLogin(before, all).length < before.size) return all;
+  return edited(all, { before, after: usersOfFile(file) });
 }
 
 /** Files that are older than a save cannot change the saved users. Those older than an edit can only remove passwords. */
@@ -407,7 +420,9 @@ function closed(state: Known): Known {
 /** Replaces the configuration, which voids the saves before `savedAt`. */
 function withSaved(before: Configured, saved: DeclaredUsers | undefined, savedAt: number): Configured {
   const gained = gainedBy(usersOfFile(before.saved), usersOfFile(saved));
-  return { ...withLacks(before, gained), saved, savedAt, ended: undefined };
+  const lost = gainedBy(usersOfFile(saved), usersOfFile(before.saved));
+  const revoked = [...(before.revoked ?? []), ...lost].slice(-REVOKED_MAX);
+  return { ...withLacks(before, gained), revoked, saved, savedAt, ended: undefined };
 }
 
 /** Notes which of the `gained` logins each server's file lacks. */

@@ -65,13 +65,11 @@ export function namesWithSameLogin(a: Users, b: Users): readonly string[] {
   return [...a.keys()].filter((name) => textOf(a.get(name)) === textOf(b.get(name)));
 }
 
-/** Applies an edit only to the users whose passwords are still those of `before`. */
-export function withUnchangedEdited(users: Users, { before, after }: Edit): Users {
-  const names = new Set(namesWithSameLogin(before, users));
-  const counts = (name: string): boolean => names.has(name) || (!before.has(name) && !users.has(name));
-  const partOf = (all: Users): Users => new Map([...all].filter(([name]) => counts(name)));
-  return edited(users, { before: partOf(before), after: partOf(after) });
-}
+/** The users that an edit adds, changes or deletes. */
+export const namesChangedBy = ({ before, after }: Edit): readonly string[] =>
+  [...new Set([...before.keys(), ...after.keys()])].filter(
+    (name) => before.get(name)?.line !== after.get(name)?.line,
+  );
 
 /** The users without these passwords. A user's last password stays, so that nobody is locked out. */
 export function withoutPasswords(users: Users, logins: ReadonlySet<string>): Users {
@@ -115,10 +113,6 @@ function editedUser(now: User, edit: UserEdit): User {
 }
 
 const rightsText = (user: User): string => user.grants.map(selectorText).join();
-
-export const gainsRights = (was: User, is: User): boolean =>
-  rightsText(was) !== rightsText(is) &&
-  rightsText(userWith(is.name, { ...is, ...sharedRights(is, was) })) !== rightsText(is);
 
 /** If the rights were also changed in another way, the user gets those that both changes allow. */
 function rightsAfter(now: User, { was, is }: UserEdit): Partial<Rules> {

@@ -54,7 +54,7 @@ export function withConfigured({ users }: State, changed: Shared, change: UsersC
     return { ...changed, all: next.all };
   }
   const isBarrier = change.kind === 'set' && change.words.length === 0 && users.all.has(change.name);
-  if (!isBarrier) users.configured = afterCommand({ all: changed.all, configured });
+  if (!isBarrier) users.configured = afterCommand(users, changed.all);
   return changed;
 }
 

@@ -40,18 +40,28 @@ describe('the saved users, beside older files and saves,', () => {
     expect(machines.join(1, admin('>b')).join(2, admin('>b')).logins).to.equal('default:b');
   });
 
-  it('are those of new machines, whatever was saved long before, or edited and saved between them', () => {
-    const [a, b, both] = [password('>a'), password('>b'), password('>a >b')];
-    const rewritten = three(password('>c'))
-      .setUser('default resetpass >a')
-      .save(0, a)
-      .follow(1, a)
-      .follow(2, a);
-    for (const machines of [rewritten.join(0, b).save(2, a), three(a).join(0, b).edit(1, both).save(2, both)])
-      expect(machines.join(1, b).join(2, b).logins).to.equal('default:b');
+  it('tell new files from old ones by their passwords, if a save between them changes nothing', () => {
+    const saved = password('>b');
+    const after = (file) => {
+      const machines = three(password('>a')).setUser('default resetpass >b').save(0, saved);
+      machines.follow(1, saved).follow(2, saved).join(0, file).join(1, file).save(2, saved);
+      return machines.join(2, file).logins;
+    };
+    expect([after(password('>c')), after(password('>a'))]).to.deep.equal(['default:c', 'default:b']);
   });
 
-  it('are in force with the last new machine, except where a command has changed them', () => {
+  it('keep an edit that was saved, when its machine is replaced', () => {
+    const machines = three(password('>a')).edit(0, password('>b')).save(0, password('>a >b'));
+    expect(machines.join(0, password('>a')).logins).to.equal('default:ab');
+  });
+
+  it('undo no command that has put a user back as it is saved', () => {
+    const b = password('>b');
+    const machines = three(password('>a')).setUser('default >b').join(0, b).join(1, b);
+    expect(machines.setUser('default resetpass >a').join(2, b).logins).to.equal('default:a');
+  });
+
+  it('are in force with the last new machine, unless a command has changed a user of the files', () => {
     const b = password('>b');
     const after = (command: string) =>
       three(password('>a')).join(0, b).setUser(command).join(1, b).join(2, b).logins;
@@ -178,6 +188,11 @@ describe('an edit, while the users in force differ from the saved ones,', () => 
       expect(machines.setUser('u -@all +get').edit(2, wide).state.all.get('u').allowed.has('del')).to.equal(
         false,
       );
+    });
+
+    it('changes its password, although another file has the same edit with more rights', () => {
+      const machines = new Machines(lines(ADMIN), old, file).setUser(APP);
+      expect(machines.edit(1, file).logins).to.equal('app:d default:a');
     });
 
     it('counts only once', () => {

@@ -134,10 +134,7 @@ export class Machines {
   setUser(line: string): this {
     const [name = '', ...words] = hashed(line).split(' ');
     const all = changedUsers(this.state.all, { kind: 'set', name, words }) as Users;
-    [this.state, this.version] = [
-      { all, configured: afterCommand({ ...this.state, all }) },
-      this.version + 1,
-    ];
+    [this.state, this.version] = [{ all, configured: afterCommand(this.state, all) }, this.version + 1];
     return this;
   }
 

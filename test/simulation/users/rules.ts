@@ -37,7 +37,10 @@ export class Log {
   command(all: Users): void {
     this.#write(
       all,
-      storedFormOf(afterCommand({ all, configured: configuredIn(this.#record) }), this.#level),
+      storedFormOf(
+        afterCommand({ all: this.users, configured: configuredIn(this.#record) }, all),
+        this.#level,
+      ),
     );
   }
 
