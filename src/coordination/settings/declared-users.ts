@@ -27,7 +27,7 @@ import {
   withMachine,
   withoutReplaced,
 } from './machine-files.ts';
-import { declaredOf, isInForce, merged, usersBy, usersOfFile } from './merged-users.ts';
+import { declaredOf, merged, usersBy, usersOfFile } from './merged-users.ts';
 import {
   areAlike,
   type Edit,
@@ -41,22 +41,13 @@ import {
   withoutPasswords,
 } from './users-edit.ts';
 import { sharedRights } from '../../redis/acl/stricter.ts';
+import { afterWrite, type Known, newWriteOf, withLacks, withSaved } from './saved-users.ts';
 
 export interface Declared {
   readonly all: Users;
   /** Undefined until a leader has heard the first declarations. */
   readonly configured: Configured | undefined;
 }
-
-interface Known extends Declared {
-  readonly configured: Configured;
-}
-
-/** How many lacking logins are remembered for each server. Beyond that, the oldest count again if its file gains them. */
-const LACKS_MAX = 50_000;
-
-/** How many revoked passwords are remembered. An older one counts as new. */
-const REVOKED_MAX = 1_000;
 
 const NOTHING: Configured = { named: [], replaced: [], machines: [], files: [] };
 
@@ -172,66 +163,6 @@ function joined(before: Known, one: Declaration, version: number): Known {
     all,
     configured: withMachine(marked, one, { predatesCommand: false, fileAt: version, lacks }),
   };
-}
-
-interface Write {
-  readonly users: DeclaredUsers;
-  /** The version of the record whose users were written, if an operator has asked this server to save them. */
-  readonly savedAt: number | undefined;
-}
-
-/** What Piazza itself has written into the server's file since the server's last recorded declaration. */
-function newWriteOf(state: Known, one: Declaration, version: number): Write | undefined {
-  if (one.written === undefined) return earlierWriteOf(state, one, version);
-  const { id, users = one.declared, savedAt } = one.written;
-  const { serial, writtenId = 0 } = machineOf(state.configured, one) ?? {};
-  // Leaders of earlier versions record no ids, so they may have handled a write that an edit has followed.
-  const isHandled = id <= writtenId || (serial === undefined && users !== one.declared);
-  if (isHandled || users === undefined) return undefined;
-  // After a forced quorum, the version may be one that the cluster has lost.
-  return { users, savedAt: savedAt === undefined ? undefined : Math.min(savedAt, version) };
-}
-
-/** Earlier versions do not say who asked for a write, so it saves the users if it has those in force. */
-function earlierWriteOf({ all, configured }: Known, one: Declaration, version: number): Write | undefined {
-  const { declared, digest, isAdopted = false } = one;
-  if (!isAdopted || declared === undefined || machineOf(configured, one)?.digest === digest) return undefined;
-  return { users: declared, savedAt: isInForce(declared, all) ? version - 1 : undefined };
-}
-
-/**
- * A save that arrives after a later change of the saved users is void. If only rotations have ended since, it counts
- * without their passwords: the servers that follow a CONFIG REWRITE may end one before the save itself is heard.
- * The rotation of a user whose passwords the save leaves as they are goes on.
- */
-function afterWrite({ all, configured }: Known, write: Write | undefined): Known {
-  if (write?.savedAt === undefined) return { all, configured };
-  const { users, savedAt } = write;
-  const { savedAt: changedAt = 0, ended } = configured;
-  if (savedAt < (ended?.since ?? changedAt)) return { all, configured };
-  const isLate = ended !== undefined && savedAt < changedAt;
-  const left = isLate
-    ? declaredOf(withoutPasswords(usersOfFile(users), new Set(ended.logins)), users.kind === 'set')
-    : users;
-  const isChange = !areAlike(usersOfFile(left), usersOfFile(configured.saved));
-  const machines = configured.machines.map((one): KnownMachine =>
-    (one.fileAt ?? 0) > savedAt || (!isChange && bringsNewPassword(configured, one))
-      ? one
-      : { ...one, predates: 'save' },
-  );
-  const before = usersOfFile(configured.saved);
-  const kept = new Set(passwordsOf(before, namesWithSameLogin(before, usersOfFile(left))));
-  const replaced = configured.replaced.filter((login) => !isChange || kept.has(login));
-  const next = { ...configured, machines, replaced };
-  if (!isLate) return { all, configured: withSaved(next, left, savedAt) };
-  return { all, configured: { ...withSaved(next, left, changedAt), ended: { ...ended, since: savedAt } } };
-}
-
-/** Whether the server's file has a password that the saved users have never had, and so is no old file. */
-function bringsNewPassword(configured: Configured, one: KnownMachine): boolean {
-  const file = usersOfFile(fileOf(configured, one));
-  const known = new Set([...loginsOf(usersOfFile(configured.saved)), ...(configured.revoked ?? [])]);
-  return !isOpen(file) && passwordsOf(file, [...file.keys()]).some((login) => !known.has(login));
 }
 
 interface FileEdit {
@@ -415,23 +346,4 @@ function closed(state: Known): Known {
   if (!isOpen(all) || isOpen(wanted) || user === undefined || other === undefined) return state;
   const login = { isOn: other.isOn, isOpen: other.isOpen, passwords: other.passwords };
   return { all: new Map(all).set(DEFAULT_USER, userWith(DEFAULT_USER, { ...user, ...login })), configured };
-}
-
-/** Replaces the configuration, which voids the saves before `savedAt`. */
-function withSaved(before: Configured, saved: DeclaredUsers | undefined, savedAt: number): Configured {
-  const gained = gainedBy(usersOfFile(before.saved), usersOfFile(saved));
-  const lost = gainedBy(usersOfFile(saved), usersOfFile(before.saved));
-  const revoked = [...(before.revoked ?? []), ...lost].slice(-REVOKED_MAX);
-  return { ...withLacks(before, gained), revoked, saved, savedAt, ended: undefined };
-}
-
-/** Notes which of the `gained` logins each server's file lacks. */
-function withLacks(before: Configured, gained: readonly string[]): Configured {
-  if (gained.length === 0) return before;
-  const machines = before.machines.map((one) => {
-    const has = loginsOf(usersOfFile(fileOf(before, one)));
-    const lacks = new Set([...one.lacks, ...gained.filter((login) => !has.has(login))]);
-    return { ...one, lacks: [...lacks].slice(-LACKS_MAX) };
-  });
-  return { ...before, machines };
 }

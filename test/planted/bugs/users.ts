@@ -2,6 +2,7 @@
 import type { Bug } from '../bug.ts';
 
 const file = 'src/coordination/settings/declared-users.ts';
+const SAVED = 'src/coordination/settings/saved-users.ts';
 const FILES = 'src/coordination/settings/machine-files.ts';
 const SIMULATION = 'test/simulation/users/trial.test.ts';
 const OLDER = 'test/coordination/settings/machine-files.test.ts';
@@ -84,14 +85,14 @@ export const users: readonly Bug[] = [
     rule: 'S4',
     leavesOut: 'A machine that returns after all were replaced brings back the password that it once saved.',
     test,
-    edits: [{ file, find: 'saved, savedAt, ended:', replace: 'saved, ended:' }],
+    edits: [{ file: SAVED, find: 'saved, savedAt, ended:', replace: 'saved, ended:' }],
   },
   {
     name: 'late-save-undoes-a-rotation',
     rule: 'S4',
     leavesOut: 'A save from the middle of a rotation brings the replaced password back for good.',
     test: OLDER,
-    edits: [{ file, find: 'new Set(ended.logins)', replace: 'new Set()' }],
+    edits: [{ file: SAVED, find: 'new Set(ended.logins)', replace: 'new Set()' }],
   },
   {
     name: 'old-files-overrule-a-save',
