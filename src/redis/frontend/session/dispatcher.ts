@@ -68,6 +68,7 @@ import { Stepping } from '../search/stepping.ts';
 import { standingOf } from '../client/standing.ts';
 import { RetryQueue } from '../../resp/suspension/retry-queue.ts';
 import { BUILD_DEADLINE } from '../search/build-wait.ts';
+import { reviewUser } from '../client/user-review.ts';
 
 export type { Client, DispatcherConnection, DispatcherOptions, Finish, RoleCommands } from './role.ts';
 
@@ -322,27 +323,10 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     if (tookMs >= spikeMs) this.latencyMonitor.note(args, tookMs, this.nowMs);
   }
 
-  /**
-   * Applies changed users to connected clients. A client is disconnected if its user is gone, or may no longer receive
-   * the messages that it gets.
-   */
+  /** Applies changed users to connected clients. */
   usersChanged(): void {
-    for (const client of this.#clients.values()) if (!client.isServer) this.#review(client);
-  }
-
-  #review(client: C): void {
-    const { connection } = client;
-    const before = connection.user;
-    const user = this.#aclGuard.userNow(connection);
-    if (before !== undefined && (user === undefined || !this.subscribers.isFit(connection, user))) {
-      this.subscribers.forget(connection);
-      if (user === undefined) connection.suspended?.interrupt('user-deleted');
-      return connection.closeAfterReplies();
-    }
-    connection.user = user;
-    if (user?.line === before?.line) return;
-    this.#aclGuard.reviewQueued(client);
-    connection.suspended?.interrupt('user-changed');
+    for (const client of this.#clients.values())
+      if (!client.isServer) reviewUser(client, this.#aclGuard, this.subscribers);
   }
 
   closed(connection: C['connection']): void {

@@ -5,6 +5,10 @@ import { micros } from './shared.ts';
 
 const NO_COMMANDS: WireRequest[] = [];
 
+export function restartTiming(command: WireRequest | undefined): void {
+  if (command !== undefined) command.takenAt = micros(performance.now());
+}
+
 export class Batch {
   /** When the previous command was answered or deferred, by the monotonic clock. */
   claimedAt = performance.now();

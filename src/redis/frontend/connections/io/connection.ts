@@ -38,11 +38,11 @@ import { WireRequest } from '../../../resp/request.ts';
 import { failureOf, Inbox, type Offence } from '../inbox.ts';
 import { RespWriter } from '../../../resp/writer.ts';
 import { Backpressure } from './backpressure.ts';
-import { Batch } from './batch.ts';
+import { Batch, restartTiming } from './batch.ts';
 import { CommandLogs, NO_WORDS } from './command-logs.ts';
 import type { Dismiss, Handler } from './handler.ts';
 import { Outlet } from './outlet.ts';
-import { type Arrival, micros, Open, requestLimitsOf, type Traffic, type Work } from './shared.ts';
+import { type Arrival, Open, requestLimitsOf, type Traffic, type Work } from './shared.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
 import type { SuspendedCommand } from '../../../resp/suspension/suspended-command.ts';
 
@@ -88,6 +88,7 @@ export class RespConnection implements Holder {
   /** While set, receives the replies of a transaction's commands in place of the connection. Set by the handler. */
   diversion: Diversion | undefined;
   mark: Mark | undefined;
+  isSuspended = false;
   suspended: SuspendedCommand | undefined;
   readonly tellOrigins = (): void => this.#answers.tellOrigins();
 
@@ -103,7 +104,6 @@ export class RespConnection implements Holder {
   readonly #work: Work = () => this.#onTurn();
   #stage: 'open' | 'closing' | 'closed' = 'open';
   readonly #batch = new Batch();
-  #isSuspended = false;
   /** Set while the client is blocked: its blocking command, and the function that ends the wait. */
   #blocked: { readonly command: WireRequest | undefined; readonly dismiss: Dismiss } | undefined;
   /** The amount of output at which the rest of the current batch is held back for a moment. */
@@ -277,7 +277,7 @@ export class RespConnection implements Holder {
    */
   suspend(dismiss?: Dismiss): void {
     if (this.diversion !== undefined) return this.diversion.suspend();
-    this.#isSuspended = true;
+    this.isSuspended = true;
     this.#blocked = dismiss && { command: this.#batch.last, dismiss };
     if (this.#inputOver || this.#stage !== 'open') dismiss?.(this.#inputOver);
   }
@@ -298,14 +298,13 @@ export class RespConnection implements Holder {
 
   /** Restarts the timing of a blocking command. As in Redis, time spent blocked does not count as execution time. */
   restartClock(): void {
-    const command = this.#blocked?.command;
-    if (command !== undefined) command.takenAt = micros(performance.now());
+    restartTiming(this.#blocked?.command);
   }
 
   resume(): void {
     if (this.diversion !== undefined) return this.diversion.resume();
-    if (!this.#isSuspended) return;
-    this.#isSuspended = false;
+    if (!this.isSuspended) return;
+    this.isSuspended = false;
     this.#blocked = undefined;
     this.#deps.turn.add(this.#work);
   }
@@ -331,11 +330,7 @@ export class RespConnection implements Holder {
 
   /** Whether the handler should go on with the next command: the connection has not ended and is not held back. */
   get isOpen(): boolean {
-    return this.#stage === 'open' && !this.#isSuspended && this.outputBytes < this.#outputEnough;
-  }
-
-  get isSuspended(): boolean {
-    return this.#isSuspended;
+    return this.#stage === 'open' && !this.isSuspended && this.outputBytes < this.#outputEnough;
   }
 
   get isBlocked(): boolean {
@@ -394,7 +389,7 @@ export class RespConnection implements Holder {
       const { bytes, at, end } = input;
       this.#inbox.push(this.#socket.keepsInput ? bytes.subarray(at, end) : copyOfPart(bytes, at, end));
       if (!this.#stalled) this.#pump();
-      else if (this.#isSuspended && !this.isBlocked) this.#socket.pause();
+      else if (this.isSuspended && !this.isBlocked) this.#socket.pause();
     }
     this.#flush();
     this.#count();
@@ -425,7 +420,7 @@ export class RespConnection implements Holder {
 
   /** Whether the client has no pending answers and no queued input, and has not turned replies off. */
   #isCaughtUp(): boolean {
-    const isIdle = this.#answers.length === 0 && this.#inbox.isEmpty && !this.#isSuspended && !this.#stalled;
+    const isIdle = this.#answers.length === 0 && this.#inbox.isEmpty && !this.isSuspended && !this.#stalled;
     return isIdle && this.muted === 0 && this.outputBytes < this.#deps.limits.outputPauseBytes;
   }
 
@@ -459,8 +454,7 @@ export class RespConnection implements Holder {
     while (this.#hasRoom() && this.#backpressure.hasTurn(this.user === undefined, this.#work)) {
       this.#passOn();
       this.#noteLarge();
-      if (this.#inbox.isRead && !this.#isSuspended && !this.#backpressure.awaitsAdmission)
-        return this.#goOn();
+      if (this.#inbox.isRead && !this.isSuspended && !this.#backpressure.awaitsAdmission) return this.#goOn();
     }
     if (this.#stage === 'open') this.#stall();
   }
@@ -529,7 +523,7 @@ export class RespConnection implements Holder {
   }
 
   #hasServers(): boolean {
-    return this.#stage === 'open' && !this.#isSuspended && this.#backpressure.hasServers(this.#stalled);
+    return this.#stage === 'open' && !this.isSuspended && this.#backpressure.hasServers(this.#stalled);
   }
 
   #stall(): void {
