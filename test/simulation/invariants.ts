@@ -12,6 +12,9 @@
  *     one content          at one entry all tables hold the same, and who becomes a member holds all (`content-invariants.ts`)
  *     promises are kept    what is counted on was promised, and still is (`lease-invariants.ts`)
  *     all have agreed      where members vote, to each value that is logged (`vote-invariants.ts`)
+ *     a quorum of disks    has each entry and each metadata change at its commit (`commit-invariants.ts`, `journal-invariants.ts`)
+ *     sound failovers      votes and answers to fences respect logs and leases (`failover-invariants.ts`)
+ *     time goes on         a partition's clock never goes back at a running replica, unless that is wiped (W4)
  *     the dead come back   by the door: who was declared dead is alive again only when it has registered
  *     who left had leave   no slave leaves that is to hold anything
  *     strangers stay out   nobody is in the cluster whom nobody can reach
@@ -27,6 +30,9 @@ import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import { isAuthority, isMember, isOpen, type Replica } from '../../src/slave/replication/replica.ts';
 import { checkLeasesKept } from './leases-kept.ts';
 import type { Happening } from './coordination-deps.ts';
+import { CommitInvariants } from './commit-invariants.ts';
+import { FailoverInvariants } from './failover-invariants.ts';
+import { JournalInvariants } from './journal-invariants.ts';
 import { ContentInvariants } from './content-invariants.ts';
 import { type Given, LeaseInvariants } from './lease-invariants.ts';
 import type { Placement } from '../../src/coordination/placement/placement.ts';
@@ -47,6 +53,9 @@ interface Seen {
   heldUntil: number;
   /** Up to where its table was filled, and as what it held it. */
   checkpointed: Position | undefined;
+  /** The partition's clock, and how often the replica had been wiped by then. */
+  stamp: number;
+  incarnation: number;
 }
 
 const seenOf = (replica: Replica): Seen => ({
@@ -56,7 +65,18 @@ const seenOf = (replica: Replica): Seen => ({
   logged: replica.log.end.seq,
   heldUntil: -1,
   checkpointed: undefined,
+  stamp: replica.clock.stamp,
+  incarnation: replica.table.incarnation,
 });
+
+function checkClock({ id }: SlaveProcess, { partition, clock, table }: Replica, seen: Seen): void {
+  invariant(
+    clock.stamp >= seen.stamp || table.incarnation !== seen.incarnation,
+    () => `W4: the clock of partition ${partition} goes back by ${seen.stamp - clock.stamp} ms at ${id}`,
+  );
+  seen.stamp = clock.stamp;
+  seen.incarnation = table.incarnation;
+}
 
 export class Invariants {
   readonly #slaves: ReadonlyMap<SlaveId, SlaveProcess>;
@@ -78,10 +98,14 @@ export class Invariants {
   readonly #promises: LeaseInvariants;
   readonly contents: ContentInvariants;
   readonly votes = new VoteInvariants();
+  readonly journal = new JournalInvariants();
+  readonly commits = new CommitInvariants();
+  readonly failovers: FailoverInvariants;
 
   constructor(slaves: ReadonlyMap<SlaveId, SlaveProcess>) {
     this.#slaves = slaves;
     this.#promises = new LeaseInvariants(slaves);
+    this.failovers = new FailoverInvariants(slaves);
     this.contents = new ContentInvariants(slaves);
   }
 
@@ -112,8 +136,10 @@ export class Invariants {
       let seen = all[replica.partition];
       // Another start of the process has other replicas.
       if (seen?.replica !== replica) all[replica.partition] = seen = seenOf(replica);
+      this.#checkQuorum(slave, replica, seen);
       if (replica.configuration !== seen.configuration) this.#checkConfiguration(slave, replica, seen);
       this.#checkLog(slave, replica, seen);
+      checkClock(slave, replica, seen);
       if (replica.role.kind === 'learner') this.contents.noteLearner(slave, replica);
       if (replica.table.checkpointed !== seen.checkpointed) this.contents.checkFilled(slave, replica);
       seen.checkpointed = replica.table.checkpointed;
@@ -123,6 +149,12 @@ export class Invariants {
       if (replica.authorityUntil > seen.heldUntil) this.#promises.checkHeld(slave, replica);
       seen.heldUntil = replica.authorityUntil;
     }
+  }
+
+  /** A step that has also changed the configuration is left out, since it may have committed under the old one. */
+  #checkQuorum(slave: SlaveProcess, replica: Replica, seen: Seen): void {
+    if (replica.committed > seen.committed && isOpen(replica) && replica.configuration === seen.configuration)
+      this.commits.checkCommitted(slave, replica);
   }
 
   #checkLog(slave: SlaveProcess, replica: Replica, seen: Seen): void {

@@ -221,7 +221,7 @@ export class RevertTrial {
   /** The usual checks hold all servers to one history. */
   #forgetHistory(): void {
     const { invariants, losses } = this.cluster;
-    for (const checks of [invariants, invariants.leaders, losses])
+    for (const checks of [invariants, invariants.leaders, invariants.journal, invariants.failovers, losses])
       for (const [name, { value }] of Object.entries(
         Object.getOwnPropertyDescriptors(Object.getPrototypeOf(checks)),
       ))

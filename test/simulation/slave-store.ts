@@ -143,5 +143,5 @@ export class SlaveStore implements DiskConditions {
   }
 }
 
-const isOfLog = (change: Change): boolean =>
+export const isOfLog = (change: Change): change is Change & { readonly kind: 'put' } =>
   change.kind === 'put' && change.key.toString('latin1', 0, 1) === LOG_LETTER;
