@@ -67,6 +67,8 @@ export interface Limits {
    * garbage is not compacted.
    */
   readonly search: { readonly sliceSteps: number; readonly garbageBytes: number };
+  /** With `raft`, members campaign this fraction of a lease time apart, to avoid split votes (R7). */
+  readonly staggerShare: number;
 }
 
 export const LIMITS: Limits = {
@@ -88,4 +90,5 @@ export const LIMITS: Limits = {
   recordBytes: RECORD_BYTES_MAX,
   answer: { wholeElements: 4_096, elements: 512, bytes: 1 << 20 },
   search: { sliceSteps: 10_000, garbageBytes: 256 << 10 },
+  staggerShare: 1 / 8,
 };

@@ -23,6 +23,8 @@ export interface Bug {
   readonly worlds?: Choice;
   /** Whether it is hunted in simulations of one store alone, and not of a cluster. */
   readonly isOfStore?: true;
+  /** Whether it is hunted in simulations of elections alone. */
+  readonly isOfElections?: true;
   /** The test that must fail with it, where simulated worlds show it too seldom. */
   readonly test?: string;
   /** Several, where the rule is guarded more than once: one guard left standing would hide the bug. */

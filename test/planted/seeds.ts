@@ -4,12 +4,13 @@
  * Each line that it prints is a record: a seed that begins, or what is wrong with it. A bug may well end the process,
  * or keep it busy for ever; whoever started it sees to that.
  */
+import { ElectionTrial } from '../simulation/elections.ts';
 import { planOf } from '../simulation/plan.ts';
 import { attempt, complaintOf } from '../simulation/trial.ts';
 import type { Bug } from './bug.ts';
 import { tryStore } from '../simulation/storage/trial.ts';
 
-export interface Order extends Pick<Bug, 'worlds' | 'isOfStore'> {
+export interface Order extends Pick<Bug, 'worlds' | 'isOfStore' | 'isOfElections'> {
   readonly seeds: readonly number[];
 }
 
@@ -18,12 +19,13 @@ export interface Line {
   readonly complaint?: string;
 }
 
-const { seeds, worlds, isOfStore } = JSON.parse(process.argv[2] ?? '') as Order; // Written by search.ts.
+const { seeds, worlds, isOfStore, isOfElections } = JSON.parse(process.argv[2] ?? '') as Order; // Written by search.ts.
 
 function complaintAbout(seed: number): string | undefined {
   try {
-    if (!isOfStore) return complaintOf(attempt(planOf(seed, worlds)));
-    tryStore(seed);
+    if (isOfStore) tryStore(seed);
+    else if (isOfElections) new ElectionTrial(seed).run();
+    else return complaintOf(attempt(planOf(seed, worlds)));
     return undefined;
   } catch (error) {
     return String(error);

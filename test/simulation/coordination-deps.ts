@@ -7,6 +7,7 @@ import type { View } from '../../src/common/view.ts';
 import type * as coordinator from '../../src/coordination/coordinator.ts';
 import type { Refusal } from '../../src/coordination/membership/order.ts';
 import type { Placement } from '../../src/coordination/placement/placement.ts';
+import type { Delays } from './delays.ts';
 import type { JournalInvariants } from './journal-invariants.ts';
 
 export type Happening = Untimed<coordinator.Input>;
@@ -21,6 +22,7 @@ export interface Word {
 }
 
 export interface CoordinationDeps {
+  readonly delays: Delays;
   readonly invariants: JournalInvariants;
   /** The voter in the directory of a slave, or of another server. */
   ask(link: number, question: Question): void;

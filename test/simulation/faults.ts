@@ -9,6 +9,7 @@
 import { slaveId } from '../../src/common/ids.ts';
 import type { Cluster } from './cluster.ts';
 import { crashServer, crashServerBehind, cutFor, LAST_MOMENTS_MS, standStill } from './damage.ts';
+import { USUAL_DELAYS } from './delays.ts';
 import { isOfServers, type ServerFaultKind, strikeServers } from './server-faults.ts';
 import type { SlaveProcess } from './slave.ts';
 import { canSpare } from './spares.ts';
@@ -374,6 +375,7 @@ function storm(cluster: Cluster, ms: number): void {
 /** Everything is mended at once, however it was left. */
 export function makePeace(cluster: Cluster): void {
   cluster.isAtPeace = true;
+  Object.assign(cluster.delays, USUAL_DELAYS);
   cluster.peers.weather = QUIET;
   cluster.control.weather = QUIET;
   cluster.cuts.mendAll();

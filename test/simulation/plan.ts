@@ -7,6 +7,7 @@ import { below, prng } from '../../src/common/util/prng.ts';
 import { type Replication, REPLICATIONS, traits } from '../../src/common/replication.ts';
 import type { ClusterSettings } from '../../src/common/view.ts';
 import { QUIET_POLICY, type Policy } from '../../src/coordination/membership/grace.ts';
+import { type Delays, delaysOf } from './delays.ts';
 import type { Fault, FaultKind } from './fault-kinds.ts';
 import { hasMachines } from './machines.ts';
 import { isOfServers, SERVER_FAULTS } from './server-faults.ts';
@@ -34,6 +35,8 @@ export interface Plan {
   readonly zones: number;
   /** What waits after a death, and after a return. */
   readonly graces: Policy;
+  /** Undefined for the delays of production. */
+  readonly delays?: Delays | undefined;
   /** With a bound, further clients use the cluster as a cache (`cache-clients.ts`). */
   readonly maxmemoryBytes?: number | undefined;
   /** Simulated milliseconds of trouble, before peace is made. */
@@ -227,11 +230,19 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
     readFrom,
     zones,
     graces,
+    delays: delaysIn(seed, kinds),
     maxmemoryBytes: choice.maxmemoryBytes ?? maxmemoryOf(seed, choice, partitions),
     troubledMs,
     faults: [...faults, ...more, ...ofServers, ...busy, ...stops].sort((one, other) => one.at - other.at),
   };
 }
+
+/** Lower seeds have the delays of production. Tests and the laboratory use those seeds, and expect the usual timing. */
+const DRAWN_DELAYS_SEED_MIN = 1_000;
+
+/** Harmless faults must cost no leader its place, and that depends on the delays. */
+const delaysIn = (seed: number, kinds: readonly FaultKind[]): Delays | undefined =>
+  seed < DRAWN_DELAYS_SEED_MIN || kinds.every((kind) => HARMLESS.includes(kind)) ? undefined : delaysOf(seed);
 
 /** Few, so that much happens to each; now and then more than can be healed at once. */
 function partitionsOf(seed: number, between: Between): number {

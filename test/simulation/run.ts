@@ -9,6 +9,7 @@
  * `--reverts` puts machines back to snapshots, while DNS is slow (`reverts.ts`).
  * `--waits` has clients that block and watch at every machine of one Redis (`waits.ts`).
  * `--search` has clients that write documents and search there (`searches.ts`).
+ * `--elections` tries the elections of coordination servers alone (`elections.ts`).
  * `--users` tries the rules for users and passwords alone (`users/trial.ts`).
  * `--sequel power-failure` says what follows damage there, and `--turns 2` how many sicknesses a run has.
  * `--troubled 20000` makes the trouble last for so many milliseconds, for more seeds in the same time.
@@ -21,6 +22,7 @@ import { parseArgs } from 'node:util';
 
 import { REPLICATIONS } from '../../src/common/replication.ts';
 import { addCoverage, type Coverage, neverHappened, newCoverage } from './coverage.ts';
+import { ElectionTrial } from './elections.ts';
 import { type Choice, faultsNamed, type Plan, planOf } from './plan.ts';
 import { runRevertTrials } from './reverts.ts';
 import { shrunk } from './shrink.ts';
@@ -46,6 +48,7 @@ const { values } = parseArgs({
     waits: { type: 'boolean', default: false },
     search: { type: 'boolean', default: false },
     users: { type: 'boolean', default: false },
+    elections: { type: 'boolean', default: false },
     twice: { type: 'boolean', default: false },
     servers: { type: 'string' },
     slaves: { type: 'string' },
@@ -213,5 +216,6 @@ if (values.store) process.exitCode = runStoreTrials(seeds(), values.story) ? 0 :
 else if (values.reverts) process.exitCode = runRevertTrials(seeds(), replications) ? 0 : 1;
 else if (values.waits) process.exitCode = runMachineTrials(WaitTrial, seeds(), replications) ? 0 : 1;
 else if (values.search) process.exitCode = runMachineTrials(SearchTrial, seeds(), replications) ? 0 : 1;
+else if (values.elections) process.exitCode = runMachineTrials(ElectionTrial, seeds(), ['successor']) ? 0 : 1;
 else if (values.users) process.exitCode = runUsersTrials(seeds()) ? 0 : 1;
 else main();

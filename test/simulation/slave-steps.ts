@@ -7,6 +7,7 @@ import type { View } from '../../src/common/view.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import { checkInvariants, step } from '../../src/slave/slave.ts';
 import type { Effect, Input, State } from '../../src/slave/state.ts';
+import type { Delays } from './delays.ts';
 import type { Given } from './lease-invariants.ts';
 import type { StorageCounts } from './storage/counts.ts';
 
@@ -38,6 +39,7 @@ export function observedStep(state: State, input: Input): readonly (Effect | Ste
 
 /** What a slave's shell does with what the machine wants. */
 export interface SlaveStepsDeps {
+  readonly delays: Delays;
   readonly counts: StorageCounts;
   send(to: SlaveId, message: PeerMessage): void;
   tell(message: FromSlave): void;

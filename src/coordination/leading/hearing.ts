@@ -8,13 +8,23 @@
  */
 import { after, FOREVER, type Instant, LONG_AGO, NEVER } from '../../common/time.ts';
 
-/** Each server waits this much longer to campaign than its predecessor in the configured list of servers. */
-const TURN_MS = 150;
+/** The delays that keep candidates apart. Safety does not depend on them, so the simulation also runs without them. */
+export interface ElectionDelays {
+  /** Each server waits this much longer to campaign than its predecessor in the configured list of servers. */
+  readonly turnMs: number;
+  /** The minimum wait before a campaign, so that a server that was paused first reads its pending messages. */
+  readonly leastMs: number;
+  /** How long a server that has voted for a candidate neither campaigns nor votes for another. */
+  readonly candidateMs: number;
+}
 
-/** The minimum wait before a campaign, so that a server that was paused first reads its pending messages. */
-const LEAST_MS = 30;
+export const ELECTION_DELAYS: ElectionDelays = { turnMs: 150, leastMs: 30, candidateMs: 500 };
 
-const CANDIDATE_MS = 500;
+export interface ElectionTiming {
+  /** The extra time added to timeouts while this host is starved of CPU (U9). */
+  readonly slackMs?: () => number;
+  readonly delays?: ElectionDelays;
+}
 
 /**
  * A multiplier that gives each term a different pseudo-random delay, so that two servers do not split the vote for
@@ -52,12 +62,15 @@ export class Hearing {
   #elections = 0;
   readonly #chance: number;
   readonly #slackMs: () => number;
+  readonly #delays: ElectionDelays;
 
-  /**
-   * `chance`: a random number below 1, which breaks ties between servers with the same index in the list. `slackMs`:
-   * the extra time currently added to each timeout because of CPU starvation (U9).
-   */
-  constructor(startedAt: Instant, chance: number, slackMs = (): number => 0) {
+  /** `chance`: a random number below 1, which breaks ties between servers with the same index in the list. */
+  constructor(
+    startedAt: Instant,
+    chance: number,
+    { slackMs = () => 0, delays = ELECTION_DELAYS }: ElectionTiming = {},
+  ) {
+    this.#delays = delays;
     this.#slackMs = slackMs;
     this.#freeSince = startedAt;
     this.#chance = chance;
@@ -86,7 +99,7 @@ export class Hearing {
 
   /** Records that this server has voted for the candidate `server`. */
   supported(server: string, now: Instant): void {
-    this.#heard = { server, until: after(now, CANDIDATE_MS), isLeader: false };
+    this.#heard = { server, until: after(now, this.#delays.candidateMs), isLeader: false };
   }
 
   /** The link to a server has ended. */
@@ -127,12 +140,12 @@ export class Hearing {
    */
   standsAt(now: Instant, { place, first }: Places, last?: LastCandidacy): Instant {
     if (this.whom(now) !== undefined) return FOREVER;
-    const turnMs = TURN_MS + this.backoffMs + (last === undefined ? 0 : this.#slackMs());
+    const turnMs = this.#delays.turnMs + this.backoffMs + (last === undefined ? 0 : this.#slackMs());
     if (last !== undefined && last.until > this.#freeSince)
       return after(last.until, (place + this.#chanceIn(last.term)) * turnMs);
     const turn = place > 0 && first !== undefined && first === this.#gone ? place - 1 : place;
     const chance = this.backoffMs > 0 ? this.#chanceIn(this.#term ?? 1) : this.#chance;
-    return after(this.#freeSince, LEAST_MS + (turn + chance) * turnMs);
+    return after(this.#freeSince, this.#delays.leastMs + (turn + chance) * turnMs);
   }
 
   #chanceIn(term: number): number {

@@ -29,7 +29,7 @@ import type { LinkId } from '../state.ts';
 import { AbsentVoters } from './absent-voters.ts';
 import { type Caller, Callers } from './callers.ts';
 import { candidatesOf, HERE } from './candidates.ts';
-import { Hearing } from './hearing.ts';
+import { type ElectionTiming, Hearing } from './hearing.ts';
 import { keepingOf, troubleOf } from './keeping.ts';
 import { type LeadingCallbacks, Leading } from './leading.ts';
 import { Resigning } from './resigning.ts';
@@ -94,7 +94,7 @@ const FAILURE_TIMEOUT_MS_MIN = 2.5 * LOOK_EVERY_MS;
  */
 const DEFERENCE_MS = 3_000;
 
-export interface LeadershipOptions {
+export interface LeadershipOptions extends ElectionTiming {
   readonly own: Voter;
   /** The cluster id in this server's own copy of the journal. */
   readonly clusterId: string | undefined;
@@ -113,8 +113,6 @@ export interface LeadershipOptions {
   readonly address: string;
   /** A random number below 1, which separates servers that would otherwise campaign at the same time. */
   readonly chance: number;
-  /** The extra time added to timeouts while this host is starved of CPU (U9). */
-  readonly slackMs?: () => number;
   /** Whether an admin command is waiting, which justifies founding a cluster before any slave has registered. */
   readonly isWanted: () => boolean;
   readonly ask: (link: LinkId, question: Question) => void;
@@ -149,7 +147,7 @@ export class Leadership {
     const { own, leader, callbacks } = options;
     this.#foundsAt = after(options.startedAt, FOUNDING_MS);
     this.#heard = { term: 0, at: options.startedAt };
-    this.#hearing = new Hearing(options.startedAt, options.chance, options.slackMs);
+    this.#hearing = new Hearing(options.startedAt, options.chance, options);
     this.#resigning = new Resigning(options.beside);
     this.#leading = new Leading(own, leader, {
       ...callbacks,

@@ -64,6 +64,7 @@ export class Clone {
       rebuilt: admitted,
       drained: admitted,
       steppedDown: admitted,
+      delays: this.#cluster.delays,
       counts: this.#cluster.coverage,
       send: nothing,
       beats: nothing,

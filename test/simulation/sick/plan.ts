@@ -65,6 +65,7 @@ export function sickPlanOf(seed: number, choice: SickChoice = {}): Plan {
     replicas: choice.replicas ?? 3,
     zones: 0,
     graces: QUIET_POLICY,
+    delays: undefined,
     faults: [],
     sicknesses: kinds.length === 0 ? [] : Array.from({ length: count }, sicknessOf),
   };

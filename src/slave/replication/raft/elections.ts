@@ -36,9 +36,6 @@ import {
 import type { Grow } from '../role.ts';
 import type { Candidacy, Replaced } from './standing.ts';
 
-/** Members stand for election this fraction of a lease time apart, to avoid split votes (R7). */
-const STAGGER_SHARE = 1 / 8;
-
 /** Voters that have not answered are asked again after this fraction of a lease time. */
 const ASK_AGAIN_SHARE = 1 / 4;
 
@@ -91,7 +88,7 @@ function standsFrom(replica: Replica, host: Host): Instant {
   const chance = hash32(`${partition} ${fenced} ${self.slave}`) / 2 ** 32;
   // A member with a health problem, such as a slow disk, lets all others stand first (U4).
   const turn = host.isSick ? place + configuration.members.length : place;
-  return after(quiet, (turn + chance) * STAGGER_SHARE * leaseMs);
+  return after(quiet, (turn + chance) * host.limits.staggerShare * leaseMs);
 }
 
 /** Handles election timeouts. Call it periodically. */
