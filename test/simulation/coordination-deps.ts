@@ -5,6 +5,7 @@ import type { ToSlave } from '../../src/common/message/control.ts';
 import type { Happening as Untimed } from '../../src/common/runner.ts';
 import type { View } from '../../src/common/view.ts';
 import type * as coordinator from '../../src/coordination/coordinator.ts';
+import type { LeaderClaim } from '../../src/coordination/leading/known-leaders.ts';
 import type { Refusal } from '../../src/coordination/membership/order.ts';
 import type { Placement } from '../../src/coordination/placement/placement.ts';
 import type { Delays } from './delays.ts';
@@ -13,8 +14,7 @@ import type { JournalInvariants } from './journal-invariants.ts';
 export type Happening = Untimed<coordinator.Input>;
 
 /** What a leader tells the servers that stand by. */
-export interface Word {
-  readonly term: number;
+export interface Word extends LeaderClaim {
   /** The slave in its process. */
   readonly beside: SlaveId | undefined;
   readonly view: View;

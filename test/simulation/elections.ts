@@ -87,7 +87,8 @@ export class ElectionTrial {
     invariant(cluster.reigns === reigns, 'the leader changes long after the last fault');
     for (const server of cluster.servers)
       invariant(
-        server === leader || server.leadership.leaderAt(server.now) === leader.name,
+        server === leader ||
+          (server.followed === leader.name && server.leadership.leaderAt(server.now) === leader.name),
         `${server.name} does not follow ${leader.name}`,
       );
   }

@@ -22,8 +22,10 @@ import { after, type Instant, later, NEVER, LONG_AGO } from '../../common/time.t
 import type { View } from '../../common/view.ts';
 import type { Partition } from '../../common/ids.ts';
 import { clusterIn, featureVersionIn, historyIn, type Journal, type UsersRecord } from '../journal.ts';
-import { needsQuorumCheck, Leadership } from '../leading/leadership.ts';
+import { Leadership } from '../leading/leadership.ts';
 import type { Source } from '../leading/leading.ts';
+import { RESIGN_MS } from '../leading/resigning.ts';
+import { redirectSlaves, sendToSlave } from '../leading/slave-messages.ts';
 import type { SharedOrder } from '../membership/order.ts';
 import { Kept } from '../reporting/kept.ts';
 import type { LinkId } from '../state.ts';
@@ -44,14 +46,6 @@ import type { Declarer } from '../settings/io/users-files.ts';
 import type { Users } from '../../redis/acl/users.ts';
 import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
 import { isAlone } from '../leading/company.ts';
-
-/**
- * How long a registering slave may wait for a leader before it is refused with a reason. This is below the slave's own
- * timeout of 5 s (`slave/io/control-link.ts`).
- */
-const ANSWER_MS = 4_000;
-
-const RESIGN_MS = 20;
 
 /**
  * The number of voters (journal replicas) with `--keepers all`. Five survive any two failures; more only add latency.
@@ -330,14 +324,7 @@ export class Leader {
   }
 
   #sendElsewhere(): void {
-    const { trouble } = this.#leadership;
-    const server = this.#leadership.leaderAt(now());
-    const why =
-      server === undefined
-        ? (trouble ?? 'the coordination server is starting')
-        : `this coordination server is a standby: ${server} leads`;
-    for (const link of this.#leadership.waitingInVain(after(now(), -ANSWER_MS), now()))
-      this.#options.links().send(link, { kind: 'refused', why, isFinal: false, leader: server });
+    redirectSlaves(this.#leadership, this.#options.links(), now());
   }
 
   /** Whether the other servers could lead the cluster without this one. */
@@ -399,15 +386,8 @@ export class Leader {
     this.#leadership.commit(changes, then);
   }
 
-  /**
-   * Sends a message to a slave. A message that only a leader may send waits until a quorum has confirmed the
-   * leadership.
-   */
   tell(link: LinkId, message: ToSlave): void {
-    const links = this.#options.links();
-    if (message.kind === 'drained') this.#leadership.whenReleased(link, () => links.send(link, message));
-    else if (needsQuorumCheck(message)) this.#leadership.surely(() => links.send(link, message));
-    else links.send(link, message);
+    sendToSlave(this.#leadership, this.#options.links(), { link, message });
   }
 
   surely(then: () => void): void {
@@ -426,9 +406,6 @@ export class Leader {
     if (this.#leadership.mustResign(now())) this.#lookSoon();
   }
 
-  /**
-   * Runs the periodic check shortly: outside the coordinator's step, and after that step's journal changes were sent.
-   */
   #lookSoon(): void {
     setTimeout(() => this.#lookNow(), RESIGN_MS).unref();
   }

@@ -9,17 +9,12 @@
 import { randomBytes } from 'node:crypto';
 
 import { type Address, formatAddress } from '../../common/address.ts';
-import {
-  type EpochHistory,
-  isAheadOfForced,
-  LOST_QUORUM,
-  supersedes,
-} from '../../common/journal/forced-quorum.ts';
+import { type EpochHistory, isAheadOfForced } from '../../common/journal/forced-quorum.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { Log } from '../../common/io/log.ts';
-import { FEATURE_VERSION, featureVersionOf } from '../../common/feature-version.ts';
+import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { serverName } from '../../status/text/keeping-text.ts';
 import { proverOf } from '../../common/io/store-key.ts';
 import { packageVersion } from '../../common/io/version.ts';
@@ -33,7 +28,7 @@ import { PROTOCOL } from '../../common/wire/protocol.ts';
 import { MEMBERS_MAX } from '../../common/wire/sound.ts';
 import { meshNameOfGateway } from '../../gateway/io/mesh-links.ts';
 import type { Leadership } from '../leading/leadership.ts';
-import { TOO_OLD } from '../membership/versions.ts';
+import { serverRefusalOf } from '../leading/server-admission.ts';
 import type { LinkId } from '../state.ts';
 import { Standbys, type StandbysOptions, type OtherGateway } from './standbys.ts';
 import type { ControlLinks } from './control-links.ts';
@@ -317,14 +312,26 @@ export class Peers {
   }
 
   #isRefused(link: LinkId, serverHello: ServerHello): boolean {
-    const why = this.#strangenessOf(serverHello) ?? this.#divergenceOf(serverHello);
-    if (why === undefined) return false;
-    const { links: linksNow, log } = this.#options;
+    const {
+      address,
+      clusterId,
+      level,
+      history,
+      isRegistered,
+      leadership,
+      links: linksNow,
+      log,
+    } = this.#options;
+    const stored = { clusterId: clusterId(), level: level(), history: history() };
+    const refusal = serverRefusalOf(serverHello, { address, isRegistered, isLed: this.#isLed, ...stored });
+    if (refusal === undefined) return false;
+    const { why, resigns } = refusal;
+    if (resigns === 'this-server') leadership().resign(now());
     const links = linksNow();
     if (!this.#strangers.has(why))
       log.warn(`the coordination server at ${links.addressOf(link) ?? 'an unknown address'} ${why}`);
     this.#strangers.add(why);
-    const mustResign = this.#isLed && this.#supersedes(serverHello);
+    const mustResign = resigns === 'other-server';
     links.send(link, {
       kind: 'refused',
       why: `this server ${why}`,
@@ -336,54 +343,12 @@ export class Peers {
   }
 
   /**
-   * The reason to refuse a server that is too old, or of another cluster. Servers of two clusters must not follow each
-   * other.
-   */
-  #strangenessOf({ clusterId, program }: ServerHello): string | undefined {
-    const { clusterId: clusterIdNow, level, address } = this.#options;
-    const ours = clusterIdNow();
-    if (ours === undefined) return undefined;
-    if (clusterId !== undefined && clusterId !== ours)
-      return (
-        `belongs to another cluster (${clusterId}), but ${address} belongs to ${ours}: ` +
-        'correct --coordination, or start the one that is wrong with an empty --dir. Keep the directory that has your keys'
-      );
-    return featureVersionOf(program) < level() ? TOO_OLD : undefined;
-  }
-
-  /**
-   * The reason to refuse a server whose metadata log has diverged from ours, because an operator ran `force-quorum` on
-   * one side. Neither log may overwrite the other (J13). A server whose slave has already registered here is accepted,
-   * since that slave's data does not depend on the diverged log.
-   *
-   * If our log has changes that the forced quorum lacks, and the forced quorum has a leader, this server resigns. Our
-   * slaves then connect to that leader, which tells them to stop.
-   */
-  #divergenceOf({ history: theirs, beside, isLed }: ServerHello): string | undefined {
-    const { history, isRegistered, leadership } = this.#options;
-    const ours = history();
-    if (ours === undefined || theirs === undefined) return undefined;
-    if (isAheadOfForced(ours, theirs)) {
-      if (isLed && supersedes(theirs, ours)) leadership().resign(now());
-      return `belongs to a forced quorum, which lacks changes that the other server knows: ${LOST_QUORUM}`;
-    }
-    if (!isAheadOfForced(theirs, ours) || (beside !== undefined && isRegistered(beside))) return undefined;
-    return `has metadata changes that were lost in a forced quorum: ${LOST_QUORUM}`;
-  }
-
-  /**
    * Whether our metadata log has changes that the other server's log lost in a `force-quorum`. This is checked on every
    * keep-alive, since the other server may receive the forced log after connecting.
    */
   #isAheadOf(theirs: EpochHistory | undefined): boolean {
     const ours = theirs && this.#options.history();
     return ours !== undefined && theirs !== undefined && isAheadOfForced(ours, theirs);
-  }
-
-  #supersedes({ history: theirs, clusterId }: ServerHello): boolean {
-    const ours = this.#options.history();
-    if (ours === undefined || theirs === undefined || clusterId !== this.#options.clusterId()) return false;
-    return supersedes(ours, theirs);
   }
 
   /**

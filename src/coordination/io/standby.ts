@@ -1,8 +1,6 @@
 /**
  * A coordination server that is not the leader (a standby). It holds the state received from the leader, and forwards
  * clients' requests to the leader.
- *
- * Several servers may claim to lead, because a deposed leader may not know yet. The server with the highest term wins.
  */
 import type { Partition } from '../../common/ids.ts';
 import { now } from '../../common/io/clock.ts';
@@ -13,6 +11,7 @@ import { LEADER_GONE } from '../../common/message/order-errors.ts';
 import { LONG_AGO } from '../../common/time.ts';
 import { changeView, type View, viewOf } from '../../common/view.ts';
 import type { UsersRecord } from '../journal.ts';
+import { KnownLeaders, type LeaderClaim } from '../leading/known-leaders.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 
@@ -22,11 +21,8 @@ const FORWARDED_REQUESTS_MAX = 1_000;
 export const LOST = new Failure(`ERR ${LEADER_GONE}: try again soon`);
 
 /** A server that leads, as far as we know. */
-export interface Leading extends ServerPorts {
-  /** The name of our link to the leader. */
-  readonly server: string;
+export interface Leading extends ServerPorts, LeaderClaim {
   readonly host: string;
-  readonly term: number;
   readonly view: View;
   readonly lost: ReadonlySet<Partition>;
   /** The cluster-wide sections of INFO. They arrive shortly after the other fields. */
@@ -54,7 +50,7 @@ export class Standby {
   /** When a leader last said that a slave is busy. */
   busyAt = LONG_AGO;
   readonly #events: StandbyEvents;
-  readonly #leaders = new Map<string, Leading>();
+  readonly #leaders = new KnownLeaders<Leading>();
   /** The users that each server has sent. They arrive before the view. */
   readonly #users = new Map<string, UsersRecord>();
   readonly #forwardedRequests = new Map<number, ForwardedRequest>();
@@ -65,11 +61,11 @@ export class Standby {
   }
 
   get leader(): Leading | undefined {
-    return [...this.#leaders.values()].sort((a, b) => b.term - a.term)[0];
+    return this.#leaders.leader;
   }
 
   told(server: string, message: ToServer | ToSlave, host: string): void {
-    const known = this.#leaders.get(server);
+    const known = this.#leaders.claimOf(server);
     if (message.kind === 'leads') {
       const { clusterId, view, term, port, peerPort, httpPort, advertise } = message;
       const ports = { port, peerPort, httpPort, advertise };
@@ -81,16 +77,15 @@ export class Standby {
     } else if (known === undefined) return;
     else if (message.kind === 'busy') this.busyAt = now();
     else if (message.kind === 'attended')
-      this.#leaders.set(server, { ...known, info: (message.info ?? []).map(sectionOf) });
+      this.#leaders.learn({ ...known, info: (message.info ?? []).map(sectionOf) });
     else if (message.kind === 'view') this.#learn({ ...known, view: changeView(known.view, message) });
     else if (message.kind === 'lost') this.#learn({ ...known, lost: new Set(message.partitions) });
   }
 
   #learn(news: Leading): void {
-    const isKnown = this.leader?.server === news.server;
-    this.#leaders.set(news.server, news);
-    if (this.leader !== news) return;
-    if (isKnown) return this.#events.follows(news);
+    const sender = this.#leaders.learn(news);
+    if (sender === 'deposed') return;
+    if (sender === 'same-leader') return this.#events.follows(news);
     this.#giveUp((server) => server !== news.server);
     this.showAll();
   }
@@ -112,8 +107,7 @@ export class Standby {
 
   /** Our link to `server` has ended. */
   lost(server: string): void {
-    const wasLeader = this.leader?.server === server;
-    this.#leaders.delete(server);
+    const wasLeader = this.#leaders.forget(server);
     this.#users.delete(server);
     this.#giveUp((one) => one === server);
     if (wasLeader) this.showAll();

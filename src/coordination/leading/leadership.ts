@@ -20,7 +20,7 @@ import { votersOf } from '../../common/journal/votes.ts';
 import { FEATURE_VERSION, versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import { serverName } from '../../status/text/keeping-text.ts';
 import type { Keeping } from '../../common/message/admin.ts';
-import type { Registration, ToSlave } from '../../common/message/control.ts';
+import type { Registration } from '../../common/message/control.ts';
 import type { ServerHello } from '../../common/message/servers.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant } from '../../common/time.ts';
@@ -43,16 +43,6 @@ const FOUNDING_MS = 1_000;
 
 /** No new cluster is founded for this long after a member of an existing one was seen. */
 const BOOTSTRAP_DELAY_MS = 60_000;
-
-/**
- * Whether a quorum must confirm the leadership before this message is sent. That applies to decisions which a leader
- * announces without writing to the journal (J8).
- */
-export const needsQuorumCheck = (message: ToSlave): boolean =>
-  message.kind === 'confirmed' ||
-  message.kind === 'drained' ||
-  message.kind === 'buried' ||
-  (message.kind === 'refused' && message.isFinal);
 
 interface Parting {
   readonly link: LinkId;

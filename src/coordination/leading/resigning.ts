@@ -25,6 +25,9 @@ const FAILOVER_MS = 2_000;
 /** How long a call of `noteDeaf` stays in effect. The call is repeated for as long as heartbeats fail. */
 const DEAF_MS = 1_000;
 
+/** A leader resigns this much later: outside the coordinator's step, and after that step's changes were sent. */
+export const RESIGN_MS = 20;
+
 export class Resigning {
   readonly #beside: SlaveId | undefined;
   #view: View | undefined;
