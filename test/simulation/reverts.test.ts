@@ -1,7 +1,26 @@
 import { expect } from 'chai';
 
-import { REPLICATIONS } from '../../src/common/replication.ts';
-import { RevertTrial } from './reverts.ts';
+import { type Replication, REPLICATIONS } from '../../src/common/replication.ts';
+import { type Ending, type RevertSituation, RevertTrial } from './reverts.ts';
+
+const SEEDS_MAX = 8;
+
+/**
+ * Expects a refusal in the first run that reaches all these situations. A script makes them likely, and the seed decides
+ * the rest, so several seeds may be needed. Every run checks that no write is lost.
+ */
+function expectRefusal(
+  replication: Replication,
+  situations: readonly RevertSituation[],
+  run: (trial: RevertTrial) => Ending,
+): void {
+  for (let seed = 1; seed <= SEEDS_MAX; seed += 1) {
+    const trial = new RevertTrial(seed, replication);
+    const ending = run(trial);
+    if (situations.every((one) => trial.situations.has(one))) return void expect(ending).to.equal('refused');
+  }
+  expect.fail(`no seed has reached ${situations.join(' and ')}`);
+}
 
 describe('machines that are put back to a snapshot, while names are slow', () => {
   for (const replication of REPLICATIONS)
@@ -10,11 +29,12 @@ describe('machines that are put back to a snapshot, while names are slow', () =>
     });
 
   it('do not make it overwrite one with a later epoch, after the second history has outlasted the log', () => {
-    expect(new RevertTrial(13, 'raft').run(true)).to.equal('refused');
+    const script = { isLong: true, isThirdKilled: true, restarts: 8 };
+    expectRefusal('raft', ['later-epoch', 'log-outlasted'], (trial) => trial.run(script));
   });
 
   it('do not make it overwrite one after all were put back, and the second history has grown longer', () => {
-    expect(new RevertTrial(2, 'successor').runWithAllReverted()).to.equal('refused');
+    expectRefusal('successor', ['second-history-longer'], (trial) => trial.runWithAllReverted());
   });
 
   it('heal by themselves if only one was put back', () => {
@@ -26,10 +46,12 @@ describe('machines that are put back to a snapshot, while names are slow', () =>
   });
 
   it('do not make it overwrite one that has stepped down, and returns before the others have missed it', () => {
-    expect(new RevertTrial(77, 'two-phase').run()).to.equal('refused');
+    const script = { isThirdKilled: false, stepsDown: true, awayMs: 500 };
+    expectRefusal('two-phase', ['stepped-down', 'not-missed'], (trial) => trial.run(script));
   });
 
   it('do not make it overwrite one whose journal they have taken over', () => {
-    expect(new RevertTrial(21, 'two-phase').run()).to.equal('refused');
+    const script = { isThirdKilled: false, stepsDown: true, awayMs: 0, apartMs: 1_000 };
+    expectRefusal('two-phase', ['journal-taken-over'], (trial) => trial.run(script));
   });
 });

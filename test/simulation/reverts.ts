@@ -8,16 +8,20 @@
  *   3. Where there is only one history, no machine is refused for having another.
  */
 import { invariant } from '../../src/common/invariant.ts';
+import { compare } from '../../src/common/journal/votes.ts';
 import { Failure } from '../../src/common/reply.ts';
 import type { Replication } from '../../src/common/replication.ts';
 import { OtherHistory } from '../../src/slave/replication/history.ts';
+import { replicasOf } from '../../src/slave/state.ts';
 import { FILL_MS } from '../support/fakes/slave-bench.ts';
 import { Cluster } from './cluster.ts';
+import { cutFor } from './damage.ts';
 import { strike } from './faults.ts';
 import { crashMachine, MACHINES, slaveAt, startMachine } from './machines.ts';
 import { Names } from './names.ts';
 import { USUAL_PACE } from './plan.ts';
 import type { SlaveProcess } from './slave.ts';
+import { serverAt } from './weather.ts';
 import { World } from './world.ts';
 import { QUIET_POLICY } from '../../src/coordination/membership/grace.ts';
 
@@ -34,7 +38,32 @@ const LONG_VALUE_BYTES = 2_048;
 
 export type Ending = 'refused' | 'joined' | 'stalled';
 
+/** What was so when the complete machine returned. A test that is named for one of these asserts it. */
+export type RevertSituation =
+  | 'stepped-down'
+  | 'not-missed'
+  | 'journal-taken-over'
+  | 'later-epoch'
+  | 'second-history-longer'
+  | 'log-outlasted';
+
+/** What a test decides in place of the seed. */
+export interface RevertScript {
+  /** Both histories have changes of the owner, and the second one outlasts the log in memory. */
+  readonly isLong?: boolean;
+  /** The third machine dies at the time of the snapshot. Otherwise it is put back, too. */
+  readonly isThirdKilled?: boolean;
+  /** How often a slave restarts in a long first history. */
+  readonly restarts?: number;
+  readonly stepsDown?: boolean;
+  /** How long the others run before the complete machine returns. */
+  readonly awayMs?: number;
+  /** For so long the servers that were put back cannot reach each other, and need the complete one for a quorum. */
+  readonly apartMs?: number;
+}
+
 export class RevertTrial {
+  readonly situations = new Set<RevertSituation>();
   readonly cluster: Cluster;
   readonly #world: World;
   readonly #acknowledged: string[] = [];
@@ -52,8 +81,7 @@ export class RevertTrial {
     for (const place of MACHINES) cluster.addSlave(slaveAt(place));
   }
 
-  /** `isLong`: both histories have changes of the owner, and the second one outlasts the log in memory. */
-  run(isLong = false): Ending {
+  run({ isLong = false, ...script }: RevertScript = {}): Ending {
     const { cluster } = this;
     const world = this.#world;
     const first = world.between(0, 2);
@@ -65,25 +93,25 @@ export class RevertTrial {
     });
 
     const putBack = [this.#snapshot(reverted)];
-    const isThirdKilled = world.chance(60);
+    const isThirdKilled = script.isThirdKilled ?? world.chance(60);
     if (isThirdKilled) crashMachine(cluster, third);
     else putBack.push(this.#snapshot(third));
-    if (isLong) this.#restartSlaves([reverted, complete], world.between(1, 4));
+    if (isLong) this.#restartSlaves([reverted, complete], script.restarts ?? world.between(1, 4));
     this.#writeMore(world.between(2, 10));
     // Without a later epoch, only a commit mark or a checkpoint proves that entries were committed.
     if (!isThirdKilled || cluster.settings.replication === 'raft')
       this.#pass(world.pick([MARKED_MS, MARKED_MS, FILL_MS]) + world.between(0, 500));
-    if (!isThirdKilled && world.chance(50)) this.#stepDown(complete);
+    if (!isThirdKilled && (script.stepsDown ?? world.chance(50))) this.#stepDown(complete);
     for (const place of MACHINES) crashMachine(cluster, place);
     const owed = this.#onDisks([complete]);
 
     this.#forgetHistory();
     for (const one of putBack) one();
     for (const place of [reverted, third]) startMachine(cluster, place);
+    if (script.apartMs !== undefined) cutFor(cluster, script.apartMs, [serverAt(reverted), serverAt(third)]);
     if (isLong) this.#outlastLog([reverted, third]);
-    this.#pass(world.pick([0, 500, 1_500, 8_000]) + world.between(0, 1_000));
-    startMachine(cluster, complete);
-    this.#pass(SETTLED_MS);
+    this.#pass(script.awayMs ?? world.pick([0, 500, 1_500, 8_000]) + world.between(0, 1_000));
+    this.#bringBack(complete);
     return this.#judge(owed, complete);
   }
 
@@ -114,8 +142,7 @@ export class RevertTrial {
     this.#pass(200);
     const second = this.#acknowledged.slice(beforeSecond);
     attachLater();
-    startMachine(cluster, complete);
-    this.#pass(SETTLED_MS);
+    this.#bringBack(complete);
     invariant(!this.#slaveAt(complete).directory.hasFailed, 'the later directory is to be set aside');
     return this.#judge([...first, ...second], complete);
   }
@@ -146,6 +173,31 @@ export class RevertTrial {
     this.#restartSlaves(others, this.#world.pick([1, 20]));
     this.#outlastLog(others);
     return this.#returnOf(away);
+  }
+
+  /** Starts the complete machine, lets the cluster settle, and notes the situations. */
+  #bringBack(place: number): void {
+    const { servers, coordination } = this.cluster;
+    startMachine(this.cluster, place);
+    this.#compareLogs(place);
+    const isMissed = coordination.state.view.slaves.get(slaveAt(place))?.stage === 'dead';
+    if (!coordination.isLeading || !isMissed) this.situations.add('not-missed');
+    const { at } = servers[place].voter.durable;
+    const others = servers.filter((server) => server !== servers[place]);
+    const isNewest = others.every(({ voter }) => compare(voter.durable.at, at) < 0);
+    this.#pass(SETTLED_MS);
+    if (isNewest && servers.some(({ electedAt }) => electedAt.some((end) => compare(end, at) === 0)))
+      this.situations.add('journal-taken-over');
+  }
+
+  #compareLogs(place: number): void {
+    const others = MACHINES.filter((other) => other !== place).map((other) => this.#slaveAt(other));
+    for (const { partition, log } of replicasOf(this.#slaveAt(place).state)) {
+      const theirs = others.flatMap(({ state }) => state.replicas[partition]?.log ?? []);
+      if (theirs.every(({ end }) => end.epoch < log.end.epoch)) this.situations.add('later-epoch');
+      if (theirs.some(({ end }) => end.seq > log.end.seq)) this.situations.add('second-history-longer');
+      if (theirs.some(({ base }) => base.seq > log.end.seq)) this.situations.add('log-outlasted');
+    }
   }
 
   #returnOf(place: number): Ending {
@@ -207,6 +259,7 @@ export class RevertTrial {
     const [slave, { now }] = [this.#slaveAt(place), this.#world];
     strike(this.cluster, { at: now, kind: 'step-down', slave: place + 1, other: 1, ms: 10 * SETTLED_MS });
     this.#until('stopped', () => !slave.isUp);
+    if (this.cluster.coverage.steppedDown > 0) this.situations.add('stepped-down');
   }
 
   #snapshot(place: number): () => void {
@@ -280,10 +333,10 @@ export class RevertTrial {
 const KINDS: readonly ((trial: RevertTrial) => Ending)[] = [
   (trial) => trial.run(),
   (trial) => trial.runWithAllReverted(),
-  (trial) => trial.run(true),
+  (trial) => trial.run({ isLong: true }),
   (trial) => trial.runWithoutRevert(),
   (trial) => trial.runWithAllReverted(),
-  (trial) => trial.run(true),
+  (trial) => trial.run({ isLong: true }),
   (trial) => trial.runWithOneReverted(),
 ];
 
@@ -302,7 +355,8 @@ export function runRevertTrials(seeds: Iterable<number>, replications: readonly 
     }
   }
   console.log(
-    `${counts.refused} with a machine refused, ${counts.joined} with all joined, ${counts.stalled} stalled, ${counts.failed} failed`,
+    `${counts.refused} with a machine refused, ${counts.joined} with all joined, ${counts.stalled} stalled`,
   );
+  console.log(`${counts.refused + counts.joined + counts.stalled} passed, ${counts.failed} failed`);
   return counts.failed === 0;
 }

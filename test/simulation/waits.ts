@@ -22,7 +22,7 @@ const ROUNDS = 4;
 /** A write counts on a gateway that was heard 10 ms before it, and messages take up to 2 ms. */
 const UNNOTICED_MS = 15;
 /** A gateway gives up a link that is silent for twice the request timeout. */
-const SILENT_LINK_MS = 2 * SETTINGS.requestTimeoutMs + 2_000;
+export const SILENT_LINK_MS = 2 * SETTINGS.requestTimeoutMs + 2_000;
 
 interface Span {
   readonly from: number;
