@@ -24,6 +24,8 @@ interface ServerLink {
   readonly to: CoordinationProcess;
   /** The start of the one that dials. */
   readonly life: number;
+  /** The start of the server that is dialled. */
+  readonly lifeAtTo: number;
   isOpenAtFrom: boolean;
   isOpenAtTo: boolean;
   /** Once something did not get through, nothing behind it does. */
@@ -38,6 +40,12 @@ interface Lag {
 }
 
 type Direction = 'there' | 'back';
+
+/** A server that has restarted hears nothing of what was sent to its earlier start. */
+const isOpenAtHearer = (link: ServerLink, direction: Direction): boolean =>
+  direction === 'there'
+    ? link.isOpenAtTo && link.to.process.life === link.lifeAtTo
+    : link.isOpenAtFrom && link.from.process.life === link.life;
 
 interface Options {
   /** For a link. */
@@ -81,6 +89,7 @@ export class ServerNetwork {
       from,
       to,
       life: from.process.life,
+      lifeAtTo: to.process.life,
       isOpenAtFrom: true,
       isOpenAtTo: true,
       isStuck: false,
@@ -160,7 +169,7 @@ export class ServerNetwork {
       if (!link.isStuck && !this.#cuts.reaches(sender.name, hearer.name)) this.#getStuck(link);
       if (link.isStuck) return;
       hearer.process.to(() => {
-        if (direction === 'there' ? link.isOpenAtTo : link.isOpenAtFrom) happen();
+        if (isOpenAtHearer(link, direction)) happen();
       });
     });
   }
