@@ -167,6 +167,7 @@ export class Leadership {
     const isWanted = this.#callers.registrations.length > 0 || this.#options.isWanted();
     if (isWanted && this.#mayFound && !this.#leading.isKnown && now >= this.#foundsAt) this.#leading.found();
     this.#nominate();
+    if (this.#leading.isLeading) this.#greetReturned();
     if (this.mustResign(now)) this.resign(now);
     if (this.#leading.isLeading) this.#askAround(now);
     this.#go(now);
@@ -494,6 +495,16 @@ export class Leadership {
     for (const [voter, { link, open }] of here)
       if (voter === anew || this.#greeted.get(voter) !== link) open();
     this.#greeted = new Map([...here].map(([voter, { link }]) => [voter, link]));
+  }
+
+  /**
+   * A server that was removed as a voter has no journal, and so names no cluster (J7). `#greet` leaves such a server out
+   * when it connects, and must run again once the server has a new vote.
+   */
+  #greetReturned(): void {
+    const voters = votersOf(this.#leading.lists);
+    const isLeftOut = (store: StoreId): boolean => voters.has(store) && !this.#greeted.has(store);
+    if (this.#callers.servers.some(([, { voter }]) => voter && isLeftOut(voter.store))) this.#greet();
   }
 
   answered(link: LinkId, answer: Answer, now: Instant): void {

@@ -127,3 +127,10 @@ describe('the only coordination server', () => {
     expect(new ServerGroup({ list: 'P', votes: 'Pbc' }).start('Pbc').kill('c').votes).to.equal('PPb');
   });
 });
+
+describe('a server that has lost its vote and deleted its journal', () => {
+  it('is sent the journal when it gets a vote again', () => {
+    const group = new ServerGroup({ list: 'PQR', votes: 'PPQ', released: 'R' }).start('PQ').start('R');
+    expect([group.votes, group.hasJournal('R')]).to.deep.equal(['PQR', true]);
+  });
+});

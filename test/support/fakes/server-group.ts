@@ -27,6 +27,8 @@ interface Options {
   readonly list: string;
   /** The votes in the journal that these directories have. */
   readonly votes: string;
+  /** Former voters, which have deleted their journal, and so name no cluster (J7). */
+  readonly released?: string;
   readonly isOneHost?: boolean;
   /** Each server runs in one process with its slave. */
   readonly isBeside?: boolean;
@@ -72,6 +74,10 @@ export class ServerGroup {
     return lists?.map((list) => list.map(nameOf).sort().join('')).join(' ');
   }
 
+  hasJournal(name: string): boolean {
+    return this.#voterOf(name).durable.isWhole;
+  }
+
   start(names: string): this {
     for (const name of names) {
       if (SLAVES.includes(name)) this.#slaves.add(name);
@@ -107,9 +113,15 @@ export class ServerGroup {
     const { votes } = this.#options;
     const disk = timed(createMemoryStore(), (then) => this.#world.in(1, then));
     const mark = { term: 1, at: { term: 1, number: 1 }, lists: [[...votes].map(store)], isWhole: true };
-    const voter = this.#voters.get(name) ?? new Voter(store(name), disk, votes.includes(name) ? mark : {});
+    const without = this.#isReleased(name) ? { ...mark, isWhole: false } : {};
+    const voter =
+      this.#voters.get(name) ?? new Voter(store(name), disk, votes.includes(name) ? mark : without);
     this.#voters.set(name, voter);
     return voter;
+  }
+
+  #isReleased(name: string): boolean {
+    return this.#options.released?.includes(name) === true;
   }
 
   #addressOf(name: string): string {
@@ -190,7 +202,7 @@ export class ServerGroup {
     const own = this.#voterOf(from);
     const voter = { store: own.store, mark: own.durable, proof: '' };
     const claim = {
-      clusterId: clusterOf(own),
+      clusterId: this.#isReleased(from) ? undefined : clusterOf(own),
       keeper: voter,
       zone: this.#zoneOf(from),
       isLed: this.#isLed.get(from) === true,
