@@ -67,10 +67,3 @@ export const KEEPING: Choice = {
   ...SMALL,
   kinds: ['crash-coordination-behind', 'slow-journal', 'lose-coordination', 'crash-behind', 'crash-all'],
 };
-
-/** Three coordination servers take the lead from each other. */
-export const RIVALS: Choice = {
-  ...SMALL,
-  servers: 3,
-  kinds: ['cut-server', 'pause-server', 'crash-server-behind', 'slow-server-links', 'crash'],
-};

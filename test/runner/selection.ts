@@ -9,9 +9,17 @@ import { commandJob, type Job, jobsOf } from './jobs.ts';
 /** `npm run quick` runs the unit files that take at most so long. */
 const QUICK_SECONDS_MAX = 1;
 
-/** So many seeds that no earlier commit has tried are part of `npm run test:long`. */
-const FRESH_SEEDS = 3;
-const FRESH_STORE_SEEDS = 100;
+/** For each kind of simulation, `npm run test:long` tries so many seeds that no earlier commit has tried. */
+const FRESH_SEEDS = [
+  '--count 3',
+  '--sick --count 1',
+  '--store --count 100',
+  '--elections --count 20',
+  '--reverts --count 2',
+  '--waits --count 2',
+  '--search --count 2',
+  '--users --count 100',
+];
 
 interface Selection {
   readonly has: (file: string) => boolean;
@@ -30,10 +38,7 @@ const SETS: Readonly<Record<string, Selection>> = {
   usual: { has: isUsual },
   long: {
     has: (file) => !isUsual(file),
-    commands: () => [
-      freshSeeds(`--count ${FRESH_SEEDS}`),
-      freshSeeds(`--store --count ${FRESH_STORE_SEEDS}`),
-    ],
+    commands: () => FRESH_SEEDS.map(freshSeeds),
   },
   unit: { has: isUnit },
   quick: {

@@ -1,6 +1,6 @@
 /** The coordination server's journal without one of its rules: what is durable, who keeps it, and who may lead. */
 import type { Bug } from '../bug.ts';
-import { KEEPING, RIVALS } from '../worlds.ts';
+import { KEEPING } from '../worlds.ts';
 
 const VOTER = 'src/common/journal/voter.ts';
 const LEADERSHIP = 'src/coordination/leading/leadership.ts';
@@ -71,8 +71,7 @@ export const journal: readonly Bug[] = [
     name: 'two-leaders-for-a-term',
     rule: 'J3',
     leavesOut: 'A keeper supports whoever asks, also under a term that it has given to another server.',
-    worlds: RIVALS,
-    test: 'test/common/journal/voter.test.ts',
+    isOfElections: true,
     edits: [
       {
         file: VOTER,
@@ -98,7 +97,7 @@ export const journal: readonly Bug[] = [
     name: 'own-journal-for-the-newest',
     rule: 'J4',
     leavesOut: 'A server goes on with the journal in its own directory, whoever has a newer one.',
-    worlds: RIVALS,
+    isOfElections: true,
     edits: [
       {
         file: LEADING,
@@ -221,7 +220,7 @@ export const journal: readonly Bug[] = [
     name: 'leaders-word-without-a-question',
     rule: 'J8',
     leavesOut: 'A leader gives its word without asking whether somebody else leads.',
-    worlds: { servers: 3, kinds: ['cut-server', 'cut-server', 'pause-server', 'cut', 'slow-server-links'] },
+    isOfElections: true,
     edits: [
       {
         file: WRITER,

@@ -112,7 +112,7 @@ const bugs: readonly Bug[] = [
     name: 'a-minority-commits',
     rule: 'R8',
     leavesOut: 'One member too few is enough.',
-    test: 'test/slave/replication/raft/raft.test.ts',
+    worlds: { ...CRASHES, troubledMs: 5_000 },
     edits: [{ file: RAFT, find: ')], needed + 1);', replace: ')], Math.max(1, needed));' }],
   },
   {
