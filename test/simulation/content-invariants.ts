@@ -12,7 +12,13 @@ import { EMPTY } from '../../src/common/util/empty.ts';
 import { effectsOf, isFlush } from '../../src/slave/log/entry.ts';
 import { type LoggedEffect, patched } from '../../src/slave/log/patch.ts';
 import type { Replica } from '../../src/slave/replication/replica.ts';
-import { dataKey, dataSpan, type TableId } from '../../src/slave/log/store-layout.ts';
+import {
+  dataKey,
+  dataSpan,
+  partitionOfTable,
+  type TableId,
+  tableOfKey,
+} from '../../src/slave/log/store-layout.ts';
 import { lookup } from '../../src/slave/tables/tables.ts';
 import { checkFieldNotes, checkPages } from './page-invariants.ts';
 import type { SlaveProcess } from './slave.ts';
@@ -169,4 +175,19 @@ function resultOf(
   if (effect.kind !== 'patch') return effect.kind === 'put' ? effect : undefined;
   const value = patched(heldAt(effect.key)?.value ?? EMPTY, effect.value);
   return { value, isCollection: false, expiresAt: effect.expiresAt };
+}
+
+/** Whether it was started on a damaged record that it counts among its own: what a wiped table left is read by nobody. */
+export function believesDamage({ directory, state }: SlaveProcess): boolean {
+  const { damaged } = directory;
+  // What lay there may be cleared or written over since.
+  if (
+    damaged === undefined ||
+    directory.storeOf(damaged.store).get(damaged.key)?.equals(damaged.value) !== true
+  )
+    return false;
+  if (damaged.store === 'log') return true;
+  const id = tableOfKey(damaged.key);
+  const table = state.replicas[partitionOfTable(id)]?.table;
+  return table?.id === id && !table.hasLeftovers && !table.isDamaged;
 }

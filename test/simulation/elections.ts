@@ -59,7 +59,7 @@ export class ElectionTrial {
     const leaders = this.cluster.servers.filter(({ isLeading, process }) => isLeading && !process.isPaused);
     if (leaders.length > 1) counts.writesBesideARival += 1;
     for (const leader of leaders) {
-      leader.commit([], () => (counts.commits += 1));
+      leader.leadership.commit([], () => (counts.commits += 1));
       leader.leadership.surely(() => (counts.confirmations += 1));
     }
     this.#world.in(this.#world.between(0, WRITE_EVERY_MS_MAX), () => this.#write());

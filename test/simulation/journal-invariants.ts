@@ -13,6 +13,7 @@ import type { StoreId } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
 import { type Answer, type Question, Voter } from '../../src/common/journal/voter.ts';
 import { BEGINNING, compare, type Position, type VoterState } from '../../src/common/journal/votes.ts';
+import type { Leadership } from '../../src/coordination/leading/leadership.ts';
 import type { JournalDisk } from './disk.ts';
 
 /** What one directory has done, in all starts of its process. */
@@ -47,6 +48,28 @@ export class JournalInvariants {
     };
   }
 
+  /** Checks the commits and the leadership checks of a server, whose own voter is `own`. */
+  watchLeader(leadership: Leadership, own: Voter): void {
+    const commit = leadership.commit.bind(leadership);
+    leadership.commit = (changes, then) => {
+      const { term } = leadership.leading;
+      commit(changes, () => {
+        // The leader's own voter gives the change's position, unless it had already voted in a later term.
+        if (mark.term === term) this.checkCommitted(mark);
+        then();
+      });
+      const { mark } = own;
+    };
+    const surely = leadership.surely.bind(leadership);
+    leadership.surely = (then) => {
+      const [{ term }, before] = [leadership.leading, this.#committed];
+      surely(() => {
+        this.checkConfirmed(term, before.term);
+        then();
+      });
+    };
+  }
+
   /** A server has won the election of `term`, and continues the log that ends at `end`. */
   checkElected(term: number, end: Position): void {
     invariant(
@@ -66,12 +89,7 @@ export class JournalInvariants {
     if (compare(at, this.#committed) > 0) this.#committed = at;
   }
 
-  /** The latest term in which a change was committed. */
-  get committedTerm(): number {
-    return this.#committed.term;
-  }
-
-  /** A leadership check in `term` has succeeded. `termBefore` is `committedTerm` from when the check began. */
+  /** A leadership check in `term` has succeeded. `termBefore` is the term of the last commit before the check began. */
   checkConfirmed(term: number, termBefore: number): void {
     invariant(
       term >= termBefore,

@@ -81,7 +81,7 @@ export class RevertTrial {
     for (const place of MACHINES) cluster.addSlave(slaveAt(place));
   }
 
-  run({ isLong = false, ...script }: RevertScript = {}): Ending {
+  run(script: RevertScript = {}): Ending {
     const { cluster } = this;
     const world = this.#world;
     const first = world.between(0, 2);
@@ -92,16 +92,7 @@ export class RevertTrial {
       isSilent: world.chance(50),
     });
 
-    const putBack = [this.#snapshot(reverted)];
-    const isThirdKilled = script.isThirdKilled ?? world.chance(60);
-    if (isThirdKilled) crashMachine(cluster, third);
-    else putBack.push(this.#snapshot(third));
-    if (isLong) this.#restartSlaves([reverted, complete], script.restarts ?? world.between(1, 4));
-    this.#writeMore(world.between(2, 10));
-    // Without a later epoch, only a commit mark or a checkpoint proves that entries were committed.
-    if (!isThirdKilled || cluster.settings.replication === 'raft')
-      this.#pass(world.pick([MARKED_MS, MARKED_MS, FILL_MS]) + world.between(0, 500));
-    if (!isThirdKilled && (script.stepsDown ?? world.chance(50))) this.#stepDown(complete);
+    const putBack = this.#writeFirstHistory([reverted, complete, third], script);
     for (const place of MACHINES) crashMachine(cluster, place);
     const owed = this.#onDisks([complete]);
 
@@ -109,10 +100,30 @@ export class RevertTrial {
     for (const one of putBack) one();
     for (const place of [reverted, third]) startMachine(cluster, place);
     if (script.apartMs !== undefined) cutFor(cluster, script.apartMs, [serverAt(reverted), serverAt(third)]);
-    if (isLong) this.#outlastLog([reverted, third]);
+    if (script.isLong) this.#outlastLog([reverted, third]);
     this.#pass(script.awayMs ?? world.pick([0, 500, 1_500, 8_000]) + world.between(0, 1_000));
     this.#bringBack(complete);
     return this.#judge(owed, complete);
+  }
+
+  /** Takes the snapshots, and writes what they lack. Returns the functions that put them back. */
+  #writeFirstHistory(
+    [reverted, complete, third]: readonly number[],
+    script: RevertScript,
+  ): readonly (() => void)[] {
+    const { cluster } = this;
+    const world = this.#world;
+    const putBack = [this.#snapshot(reverted)];
+    const isThirdKilled = script.isThirdKilled ?? world.chance(60);
+    if (isThirdKilled) crashMachine(cluster, third);
+    else putBack.push(this.#snapshot(third));
+    if (script.isLong) this.#restartSlaves([reverted, complete], script.restarts ?? world.between(1, 4));
+    this.#writeMore(world.between(2, 10));
+    // Without a later epoch, only a commit mark or a checkpoint proves that entries were committed.
+    if (!isThirdKilled || cluster.settings.replication === 'raft')
+      this.#pass(world.pick([MARKED_MS, MARKED_MS, FILL_MS]) + world.between(0, 500));
+    if (!isThirdKilled && (script.stepsDown ?? world.chance(50))) this.#stepDown(complete);
+    return putBack;
   }
 
   /** All machines are put back. When the second history is the longer one, a machine gets its later directory again. */

@@ -167,7 +167,7 @@ export class Leadership {
     const isWanted = this.#callers.registrations.length > 0 || this.#options.isWanted();
     if (isWanted && this.#mayFound && !this.#leading.isKnown && now >= this.#foundsAt) this.#leading.found();
     this.#nominate();
-    if (this.#leading.isLeading) this.#greetReturned();
+    this.#greetReturned();
     if (this.mustResign(now)) this.resign(now);
     if (this.#leading.isLeading) this.#askAround(now);
     this.#go(now);
@@ -502,6 +502,7 @@ export class Leadership {
    * when it connects, and must run again once the server has a new vote.
    */
   #greetReturned(): void {
+    if (!this.#leading.isLeading) return;
     const voters = votersOf(this.#leading.lists);
     const isLeftOut = (store: StoreId): boolean => voters.has(store) && !this.#greeted.has(store);
     if (this.#callers.servers.some(([, { voter }]) => voter && isLeftOut(voter.store))) this.#greet();

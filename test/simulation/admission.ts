@@ -1,0 +1,19 @@
+/** Simulated coordination servers have one version and one cluster, and force no quorum, so none may refuse another. */
+import { invariant } from '../../src/common/invariant.ts';
+import type { ServerHello } from '../../src/common/message/servers.ts';
+import { clusterIn, featureVersionIn, historyIn } from '../../src/coordination/journal.ts';
+import { serverRefusalOf } from '../../src/coordination/leading/server-admission.ts';
+import type { CoordinationProcess } from './coordination.ts';
+import type { JournalDisk } from './disk.ts';
+
+export function checkAdmitted(hello: ServerHello, server: CoordinationProcess, { disk }: JournalDisk): void {
+  const refusal = serverRefusalOf(hello, {
+    address: server.name,
+    clusterId: clusterIn(disk),
+    level: featureVersionIn(disk),
+    history: historyIn(disk),
+    isLed: server.isLed,
+    isRegistered: (slave) => server.isLeading && server.state.sessions.has(slave),
+  });
+  invariant(refusal === undefined, () => `${server.name} refuses a server that ${refusal?.why}`);
+}
