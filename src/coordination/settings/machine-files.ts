@@ -77,8 +77,6 @@ export interface Configured {
   readonly spared?: readonly string[] | undefined;
   /** The passwords whose rotations have ended after the version `since`, if nothing else has changed `saved`. */
   readonly ended?: { readonly since: number; readonly logins: readonly string[] } | undefined;
-  /** The last passwords that `saved` has lost. They tell an old file from one that brings a new password. */
-  readonly revoked?: readonly string[] | undefined;
   /** Whether the changes by commands that still last (S5) concern only users that neither `saved` nor a file has. */
   readonly areCommandsApart?: boolean | undefined;
   /** The known servers, the most recently heard first. */

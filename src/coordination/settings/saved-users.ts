@@ -20,9 +20,6 @@ export interface Known {
 /** How many lacking logins are remembered for each server. Beyond that, the oldest count again if its file gains them. */
 const LACKS_MAX = 50_000;
 
-/** How many revoked passwords are remembered. An older one counts as new. */
-const REVOKED_MAX = 1_000;
-
 interface Write {
   readonly users: DeclaredUsers;
   /** The version of the record whose users were written, if an operator has asked this server to save them. */
@@ -64,31 +61,29 @@ export function afterWrite({ all, configured }: Known, write: Write | undefined)
     : users;
   const isChange = !areAlike(usersOfFile(left), usersOfFile(configured.saved));
   const machines = configured.machines.map((one): KnownMachine =>
-    (one.fileAt ?? 0) > savedAt || (!isChange && bringsNewPassword(configured, one))
-      ? one
-      : { ...one, predates: 'save' },
+    (one.fileAt ?? 0) > savedAt ? one : { ...one, predates: 'save' },
   );
   const before = usersOfFile(configured.saved);
   const kept = new Set(passwordsOf(before, namesWithSameLogin(before, usersOfFile(left))));
-  const replaced = configured.replaced.filter((login) => !isChange || kept.has(login));
-  const next = { ...configured, machines, replaced };
+  const replaced = configured.replaced.filter((login) => kept.has(login));
+  const unchanged = restsOnFewFiles(configured) ? { ...configured, machines } : configured;
+  const next = isChange ? { ...configured, machines, replaced } : unchanged;
   if (!isLate) return { all, configured: withSaved(next, left, savedAt) };
   return { all, configured: { ...withSaved(next, left, changedAt), ended: { ...ended, since: savedAt } } };
 }
 
-/** Whether the server's file has a password that the saved users have never had, and so is no old file. */
-function bringsNewPassword(configured: Configured, one: KnownMachine): boolean {
-  const file = usersOfFile(fileOf(configured, one));
-  const known = new Set([...loginsOf(usersOfFile(configured.saved)), ...(configured.revoked ?? [])]);
-  return !isOpen(file) && passwordsOf(file, [...file.keys()]).some((login) => !known.has(login));
-}
+/** Whether files would undo the saved users if they agreed: some are older than them, or let everybody in. */
+const restsOnFewFiles = (configured: Configured): boolean =>
+  configured.machines.some(
+    (one) =>
+      one.predates !== undefined ||
+      (isOpen(usersOfFile(fileOf(configured, one))) && !isOpen(usersOfFile(configured.saved))),
+  );
 
 /** Replaces the configuration, which voids the saves before `savedAt`. */
 export function withSaved(before: Configured, saved: DeclaredUsers | undefined, savedAt: number): Configured {
   const gained = gainedBy(usersOfFile(before.saved), usersOfFile(saved));
-  const lost = gainedBy(usersOfFile(saved), usersOfFile(before.saved));
-  const revoked = [...(before.revoked ?? []), ...lost].slice(-REVOKED_MAX);
-  return { ...withLacks(before, gained), revoked, saved, savedAt, ended: undefined };
+  return { ...withLacks(before, gained), saved, savedAt, ended: undefined };
 }
 
 /** Notes which of the `gained` logins each server's file lacks. */

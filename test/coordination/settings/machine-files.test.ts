@@ -40,14 +40,13 @@ describe('the saved users, beside older files and saves,', () => {
     expect(machines.join(1, admin('>b')).join(2, admin('>b')).logins).to.equal('default:b');
   });
 
-  it('tell new files from old ones by their passwords, if a save between them changes nothing', () => {
-    const saved = password('>b');
-    const after = (file) => {
-      const machines = three(password('>a')).setUser('default resetpass >b').save(0, saved);
-      machines.follow(1, saved).follow(2, saved).join(0, file).join(1, file).save(2, saved);
-      return machines.join(2, file).logins;
-    };
-    expect([after(password('>c')), after(password('>a'))]).to.deep.equal(['default:c', 'default:b']);
+  it('keep a repeated save against the files that joined before it, and say so', () => {
+    const saved = lines(ADMIN, 'app on >e');
+    const file = lines('default on >b ~* &* +@all', 'app on >c');
+    const machines = three(lines(ADMIN, 'app on >c')).setUser('app resetpass >e').save(0, saved);
+    machines.join(1, file).save(0, saved).join(2, file).join(0, file);
+    expect(machines.logins).to.equal('app:e default:a');
+    expect(usersStatusOf(machines.state)?.areFilesOutdated).to.equal(true);
   });
 
   it('keep an edit that was saved, when its machine is replaced', () => {
