@@ -10,7 +10,7 @@ export function reviewUser(client: Client, aclGuard: AclGuard, subscribers: Subs
   const user = aclGuard.userNow(connection);
   if (before !== undefined && (user === undefined || !subscribers.isFit(connection, user))) {
     subscribers.forget(connection);
-    if (user === undefined) connection.suspended?.interrupt('user-deleted');
+    connection.suspended?.interrupt('user-revoked');
     return connection.closeAfterReplies();
   }
   connection.user = user;

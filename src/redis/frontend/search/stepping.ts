@@ -26,7 +26,7 @@ function cutShort(reply: Reply): Reply {
 
 const hasWritten = ({ kind }: CommandSpec, progress: string): boolean => kind === 'write' && progress !== '';
 
-const userDeleted = new Failure('NOPERM the user was deleted while the command was running');
+const userRevoked = new Failure('NOPERM the user was deleted or restricted while the command was running');
 
 /** The longest pause between two steps, which is how late a search may notice a failover. */
 const BACKOFF_MS_MAX = 1_000;
@@ -78,8 +78,8 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
     const token = `${Math.floor(random() * 2 ** 53)}_${(this.#commands += 1)}`;
     const ticket = client.connection.defer();
     const suspended = new SuspendedCommand(client.connection, (why) => {
-      if (why === 'user-changed') running.denial = this.#deps.denialOf(client, spec, args);
-      else if (why === 'user-deleted') running.denial = userDeleted;
+      if (why === 'user-changed') running.denial ??= this.#deps.denialOf(client, spec, args);
+      else if (why === 'user-revoked') running.denial = userRevoked;
     });
     const running: Running<C> = {
       client,

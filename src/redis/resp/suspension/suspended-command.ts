@@ -20,7 +20,8 @@ export type Interruption =
   | 'closing'
   | 'closed'
   | 'user-changed'
-  | 'user-deleted'
+  /** The connection is about to be closed, because its user is deleted or has lost a right that it needs. */
+  | 'user-revoked'
   /** All of the client's deferred commands have their replies. */
   | 'drained';
 

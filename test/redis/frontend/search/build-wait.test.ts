@@ -191,7 +191,7 @@ describe('a command that has waited long for a build', () => {
     expect(reports).to.deep.equal([true]);
   });
 
-  it('gives no results to a user who is deleted meanwhile', () => {
+  it('gives no results to a user who is deleted meanwhile, even if the name is used again', () => {
     const slave = new SearchingSlave();
     slave.write(...documents(200), create('i'));
     const client = slave.client();
@@ -199,6 +199,8 @@ describe('a command that has waited long for a build', () => {
     dispatcher.accounts.replace(usersFrom(['user gone on nopass ~* +@all']));
     client.say('AUTH gone any', count('i'));
     dispatcher.accounts.replace(usersFrom([]));
+    dispatcher.usersChanged();
+    dispatcher.accounts.replace(usersFrom(['user gone on nopass ~* +@all']));
     dispatcher.usersChanged();
     expect(slave.hear(client, 1)[0]).to.match(/^-NOPERM/);
   });
