@@ -1,5 +1,5 @@
 /**
- * How packages from npm get to users. npm installs those with native code, which are the `dependencies` of package.json. All
+ * How packages from npm get to users. npm installs the `dependencies` of package.json, mostly for their native code. All
  * others are bundled, in the versions of the lock file.
  */
 import { dirname, relative } from 'node:path';
@@ -16,8 +16,6 @@ export const EXTERNAL = [
 export const LAZY_PACKAGES = [
   { in: '@aws-sdk/credential-provider-node', out: 'packages/aws-credentials' },
   { in: 'prom-client', out: 'packages/prom-client' },
-  { in: 're2js', out: 'packages/re2js' },
-  { in: 'snowball-stemmers', out: 'packages/snowball-stemmers' },
 ];
 
 /** Makes the calls that load a lazy package name its bundle. `file` is the module's path below `src`. */

@@ -187,7 +187,7 @@ describe('a package that is installed', function () {
       expect(testedVersions).to.include.members(versions);
       const licenses = readFileSync(join(home, 'node_modules/piazza/dist/THIRD-PARTY-LICENSES.txt'), 'utf8');
       const bundled = [...licenses.matchAll(/^={80}\n(\S+) (\S+)/gm)].map((head) => head.slice(1).join('@'));
-      expect(bundled.join()).to.include('yargs@').and.include('re2js@').and.include('preact@');
+      expect(bundled.join()).to.include('yargs@').and.include('prom-client@').and.include('preact@');
       expect(testedVersions).to.include.members(bundled);
 
       writeFileSync(join(home, 'use.mts'), PROGRAM);
@@ -221,7 +221,7 @@ describe('a package that is installed', function () {
     );
   }
 
-  it('loads packages on demand that npm has not installed', async () => {
+  it('loads packages on demand', async () => {
     const cwd = join(dir, 'npm-pack');
     writeFileSync(join(cwd, 'lazy.cjs'), LAZY_PROGRAM);
     const { stdout } = await run(process.execPath, ['lazy.cjs', resolve('node_modules/ioredis')], { cwd });
