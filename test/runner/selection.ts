@@ -29,9 +29,13 @@ interface Selection {
 
 const types = (): Job => commandJob('types', 'npm run --silent check && echo 1 passed, 0 failed');
 
-function freshSeeds(options: string): Job {
-  const words = `sim -- --seed ${chanceOf(currentCommit(), 'simulation') % 1_000_000_000} ${options}`;
-  return commandJob(`npm run ${words}`, `npm run --silent ${words}`);
+/** Each job has a bundle of its own, since `npm run sim` would rewrite the file that another job is loading. */
+function freshSeeds(options: string, index = 0): Job {
+  const words = `--seed ${chanceOf(currentCommit(), 'simulation') % 1_000_000_000} ${options}`;
+  const file = `dist/.simulation/fresh-${index}.js`;
+  const format = '--bundle --platform=node --format=esm --packages=external --log-level=warning';
+  const bundle = `node_modules/.bin/esbuild test/simulation/run.ts ${format} --outfile=${file}`;
+  return commandJob(`npm run sim -- ${words}`, `${bundle} && node --max-semi-space-size=64 ${file} ${words}`);
 }
 
 const SETS: Readonly<Record<string, Selection>> = {
