@@ -1,6 +1,6 @@
 /**
  * What the rest of Piazza needs to know about a collection type. Each type has a descriptor in `type.ts` of its folder,
- * and registers it (`data-type.ts`). No code outside that folder asks for a type by its name.
+ * and registers it (`data-type.ts`).
  *
  * A small collection is stored as a single *record*, and a large one in B+ tree *pages*. A *text* is a byte string,
  * such as a field or a member.

@@ -13,6 +13,7 @@
 import { noteWork } from '../../common/memory/drawing.ts';
 import { putBytes, roomFor } from '../../common/util/short-copy.ts';
 import type { EncodingLimits } from './encoding-limits.ts';
+import { RECORD_CODES } from './record-codes.ts';
 
 export interface Layout {
   readonly headBytes: number;
@@ -41,7 +42,7 @@ export interface RecordForm {
 }
 
 /** The code of hashes, whose records are the only ones that may have times. */
-export const HASH_CODE = 1;
+export const HASH_CODE = RECORD_CODES.hash;
 
 /** The decoded elements of a record. Commands do not need this form: they search and change the bytes (`packed.ts`). */
 export interface Contents {

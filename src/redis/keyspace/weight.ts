@@ -17,17 +17,14 @@ import { isArrivalRow } from './pages/arrivals.ts';
 import { isLarge, type Large, sizeOfLarge } from './pages/large.ts';
 import { heightOf } from './pages/page.ts';
 import { hasTimes, HEAD_BYTES, isOutgrown, lengthAt, SCORE_BYTES } from './record.ts';
+import { RECORD_CODES } from './record-codes.ts';
 
 /** The overhead of a key in Valkey: its object, its slot in the table of keys, and the allocator's rounding. */
 export const KEY_BYTES = 44;
 const LISTPACK_BYTES = 16;
 const PAGE_BYTES = 8;
 
-/** The first byte of a record (`datatypes/descriptor.ts`). */
-const HASH = 1;
-const SET = 3;
-const ZSET = 4;
-const STREAM = 5;
+const { hash: HASH, set: SET, zset: ZSET, stream: STREAM } = RECORD_CODES;
 
 /** The extra bytes per element in a hash table or skip list, compared with a listpack. */
 const TABLE_BYTES: Readonly<Record<number, number>> = { [HASH]: 18, [SET]: 15, [ZSET]: 64 };

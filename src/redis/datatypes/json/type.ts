@@ -5,6 +5,7 @@ import type { JsonForm, TypeDescriptor } from '../descriptor.ts';
 import { elementsOf } from './document/record.ts';
 import { addDocument, documentReaders, TYPE_NAME } from './dumps/rdb-reader.ts';
 import { documentWriter } from './dumps/rdb-writer.ts';
+import { RECORD_CODES } from '../../keyspace/record-codes.ts';
 
 const textOf = (elements: readonly Buffer[]): Buffer => joined(elements.slice(1));
 
@@ -24,7 +25,7 @@ const json: JsonForm = {
 };
 
 export const jsonType: TypeDescriptor<'ReJSON-RL'> = {
-  code: 7,
+  code: RECORD_CODES.json,
   layout: TEXTS,
   isUnique: false,
   outgrows: undefined,

@@ -3,9 +3,10 @@ import { TEXTS } from '../../keyspace/record.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import { batchesOf } from '../restore-commands.ts';
 import { listRdb } from './rdb.ts';
+import { RECORD_CODES } from '../../keyspace/record-codes.ts';
 
 export const listType: TypeDescriptor<'list'> = {
-  code: 2,
+  code: RECORD_CODES.list,
   layout: TEXTS,
   isUnique: false,
   outgrows: undefined,

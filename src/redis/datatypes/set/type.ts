@@ -15,9 +15,10 @@ import { batchesOf, inStoredOrder } from '../restore-commands.ts';
 import { isInteger, isListpackRecord } from './encoding.ts';
 import { placesByValue } from './integer-order.ts';
 import { setRdb } from './rdb.ts';
+import { RECORD_CODES } from '../../keyspace/record-codes.ts';
 
 export const setType: TypeDescriptor<'set'> = {
-  code: 3,
+  code: RECORD_CODES.set,
   layout: TEXTS,
   isUnique: true,
   outgrows: (size, member, { intsetEntries }) => size > intsetEntries || !isInteger(member),

@@ -8,13 +8,14 @@ import { ROW } from './layout.ts';
 import { isProducerRow, PRODUCER_ROW } from './producer-layout.ts';
 import { streamReaders } from './dumps/rdb-reader.ts';
 import { streamWriters } from './dumps/rdb-writer.ts';
+import { RECORD_CODES } from '../../keyspace/record-codes.ts';
 
 /** Whether a row can be derived from another row, so that a restore need not send it. */
 const isDerived = (key: Buffer): boolean =>
   key[0] === ROW.owned || (isProducerRow(key) && key[1] === PRODUCER_ROW.order);
 
 export const streamType: TypeDescriptor<'stream'> = {
-  code: 5,
+  code: RECORD_CODES.stream,
   layout: PAIRS,
   // Skip the generic check for duplicates: `StreamBuilder` validates more strictly (`dumps/contents.ts`).
   isUnique: false,

@@ -15,6 +15,7 @@ import { batchesOf, inStoredOrder } from '../restore-commands.ts';
 import { memberIn, rankOf, scoreAt, scoreIn } from './ranks.ts';
 import { sortedSetRdb } from './rdb.ts';
 import { inOrder } from './record-order.ts';
+import { RECORD_CODES } from '../../keyspace/record-codes.ts';
 
 function* ranksIn(record: Packed): Iterable<Element> {
   for (let place = 0; place < record.size; place += 1)
@@ -29,7 +30,7 @@ const scoreText = (score: number): string =>
   Number.isFinite(score) && score !== 0 ? String(score) : doubleText(score);
 
 export const sortedSetType: TypeDescriptor<'zset'> = {
-  code: 4,
+  code: RECORD_CODES.zset,
   layout: SCORED_TEXTS,
   isUnique: true,
   outgrows: (size, member, { zset }) => exceeds(zset, size, member),

@@ -12,6 +12,7 @@ import type { KeyRecord } from '../../../common/key-record.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
 import { PAIRS } from '../record.ts';
 import type { StoredType } from '../stored-type.ts';
+import { RECORD_CODES } from '../record-codes.ts';
 
 /** The size of a piece, chosen so that a page with one piece fits into an LMDB page. */
 export const PIECE_BYTES = 4_000;
@@ -31,7 +32,7 @@ export function pieceKeyOf(offset: number): Buffer {
 export const offsetOfPiece = (pieceKey: Buffer): number => pieceKey.readUInt32BE() * PIECE_BYTES;
 
 export const STRING_PIECES: StoredType = {
-  code: 6,
+  code: RECORD_CODES.pagedString,
   layout: PAIRS,
   isUnique: true,
   outgrows: undefined,

@@ -8,6 +8,7 @@
 import type { Arrivals, Reading } from '../arrivals.ts';
 import { nonsense, readExactLength, readLength, readString, skipString } from '../strings.ts';
 import { fixed, many, row, type Skip, skipLength } from './encoding.ts';
+import { invariant } from '../../../common/invariant.ts';
 
 /** The type number of module values. */
 export const MODULE_VALUE = 7;
@@ -18,6 +19,7 @@ const NAME_LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz012345
 
 /** A module type's id: six bits for each of the nine letters of its name, and ten bits for its encoding version. */
 export function moduleIdOf(typeName: string, encoding: number): bigint {
+  invariant(/^[\w-]{9}$/.test(typeName), "a module's type has a name of nine characters");
   const name = typeName
     .split('')
     .reduce((bits, letter) => (bits << 6n) | BigInt(NAME_LETTERS.indexOf(letter)), 0n);
