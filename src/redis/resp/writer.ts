@@ -13,7 +13,6 @@
  *   2. Texts cannot break the framing, since line breaks in them become blanks.
  */
 import { flat } from '../../common/util/add-to.ts';
-import { invariant } from '../../common/invariant.ts';
 import { allocate } from '../../common/util/large-buffers.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { PartCopier, putBytes, putText, type Part, putPart } from '../../common/util/short-copy.ts';
@@ -162,8 +161,9 @@ export class RespWriter implements ListingWriter {
   #integer(value: number): void {
     const encoded = encodedIntegers[value];
     if (encoded !== undefined) return this.#short(encoded);
-    invariant(Number.isSafeInteger(value), 'a number in an answer is an integer; others are a Double');
-    this.#ascii(`:${value}\r\n`);
+    // Replies are encoded after their command's evaluation. A crash here would end each server that retries the command.
+    if (Number.isSafeInteger(value)) this.#ascii(`:${value}\r\n`);
+    else this.#line('-', `ERR internal error: the command has run, but its result ${value} is no integer`);
   }
 
   #bulk(bytes: Buffer): void {

@@ -140,8 +140,9 @@ describe('reply writer', () => {
     expect(Buffer.concat(writer.take())).to.have.length(lengths.reduce((sum, length) => sum + length, 0));
   });
 
-  it('refuses a number that is no integer: that is a mistake of ours', () => {
-    expect(() => encodeReply(1.5, 2)).to.throw('an integer');
+  it('writes an error for a number that is no integer, so that our mistake ends no server', () => {
+    for (const value of [1.5, NaN, 2 ** 53])
+      expect(String(encodeReply([value, 7], 2))).to.match(/^\*2\r\n-ERR internal error.*\r\n:7\r\n$/);
   });
 });
 
