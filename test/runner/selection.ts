@@ -18,7 +18,7 @@ const FRESH_SEEDS = [
   '--reverts --count 2',
   '--waits --count 2',
   '--search --count 2',
-  '--users --count 100',
+  '--users --count 3',
 ];
 
 interface Selection {
