@@ -27,7 +27,7 @@ const VETO_UNHEARD = /^\S+ did not answer$/;
 export function orderErrorOf(reason: string): Failure {
   if (reason.startsWith(LEADER_STOPS) || reason.startsWith(LEADER_GONE))
     return uncertain('unconfirmed', 'the leader has stopped or changed before it answered');
-  // The leader has had no memory to compile a library. No reason begins with a user's words.
+  // The leader has had no memory for a library or a user. No reason begins with a user's words.
   if (reason.startsWith('LIMIT ')) return new Failure(reason, isShortage(reason) ? 'shortage' : 'limit');
   const isOpen = reason.startsWith(LEADER_SILENT) || UNHEARD.test(reason) || VETO_UNHEARD.test(reason);
   return isOpen ? uncertain('unconfirmed', reason) : new Failure(`ERR ${reason}`);

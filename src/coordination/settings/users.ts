@@ -11,6 +11,7 @@ import { newsOfUsers } from './users-news.ts';
 import { publish, sharedOf } from './shared-record.ts';
 import { tooEarly } from './too-early.ts';
 import { named, phrase } from '../../common/text/phrase.ts';
+import { growthFailureOf } from '../../redis/acl/users-memory.ts';
 
 /**
  * Applies a client's change to the users, or returns why it is refused. ACL LOAD requires the same users file on all
@@ -38,7 +39,7 @@ export function withUsers(
   if (changed instanceof Mistake) return changed.text;
   if (namesDatabases(changed, change) && !supports(view, 'database-rules'))
     return tooEarly('rules about databases need');
-  return { ...shared, all: changed };
+  return growthFailureOf(shared.all, changed)?.text ?? { ...shared, all: changed };
 }
 
 const namesDatabases = (users: Users, change: UsersChange): boolean =>

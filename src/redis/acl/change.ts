@@ -11,6 +11,8 @@ import { fullLinesOf } from './declared-lines.ts';
 import { Mistake } from './rules.ts';
 import { HASHED, type Users, usersFrom, withoutUsers, withUser } from './users.ts';
 import type { Accounts } from './accounts.ts';
+import { orMemoryFailure } from '../../common/memory/drawing.ts';
+import { growthFailureOf } from './users-memory.ts';
 
 export type UsersChange =
   | SingleChange
@@ -40,9 +42,12 @@ export function usersRequestIn(args: readonly Buffer[], accounts: Accounts): Use
   const changed =
     kind === 'deluser'
       ? withoutUsers(users, words)
-      : withUser(users, name, rules, { hash: passwords.hash, hasAllChannels });
+      : orMemoryFailure(() => withUser(users, name, rules, { hash: passwords.hash, hasAllChannels }));
+  if (changed instanceof Failure) return changed;
   if (changed instanceof Mistake) return echoing(`ERR ${changed.text}`);
   if (kind === 'deluser') return { kind: 'delete', names: words };
+  const failure = growthFailureOf(users, changed);
+  if (failure !== undefined) return failure;
   const hashed = rules.map((rule) => withoutPassword(rule, passwords.hash));
   return { kind: 'set', name, words: hashed, ...(hasAllChannels && { hasAllChannels }) };
 }

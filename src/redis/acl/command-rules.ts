@@ -10,6 +10,7 @@ import { KeyMap } from '../../common/util/key-map.ts';
 import { isOfModule } from '../commands/refused.ts';
 import type { CommandRules } from '../keyspace/rights.ts';
 import { powers, powersIn, powersNamed, CATEGORIES } from './powers.ts';
+import { draw } from '../../common/memory/drawing.ts';
 
 export const ALL: CommandRules = ['+@all'];
 export const NONE: CommandRules = ['-@all'];
@@ -19,8 +20,11 @@ export const NONE: CommandRules = ['-@all'];
  * make the leader miss its heartbeats.
  */
 const known = new Map<string, ReadonlySet<string>>();
-const KNOWN_MAX = 512;
+export const KNOWN_MAX = 512;
 const KNOWN_LENGTH_MAX = 4_096;
+
+/** The heap that one name takes in a set of allowed commands. */
+export const ALLOWED_NAME_BYTES = 40;
 
 /** What these rules allow. Rules about commands that this server does not know have no effect. */
 export function allowedBy(rules: CommandRules): ReadonlySet<string> {
@@ -45,6 +49,7 @@ function evaluated(rules: CommandRules): ReadonlySet<string> {
     else for (const name of names) withdraw(name, allowed, firstArguments);
     if (rule.startsWith('+') && isFirstArgument(target)) addTo(firstArguments, commandIn(target), target);
   }
+  draw(0, ALLOWED_NAME_BYTES * allowed.size);
   return allowed;
 }
 
