@@ -21,9 +21,9 @@ import type { BlockedRequest, Ending } from './request.ts';
 import type { BlockingRule, Query, Finding } from '../../datatypes/blocking-rule.ts';
 import type { Command, Wait } from './wait.ts';
 import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
-import type { RetryingClient } from '../../resp/suspension/retry-queue.ts';
+import type { PolledClient } from '../../resp/suspension/hang-up.ts';
 
-export interface BlockingClient extends RetryingClient {
+export interface BlockingClient extends PolledClient {
   database: number;
   /** The id of the current command for client-side caching, if any (`common/mark.ts`). */
   mark?: Mark | undefined;

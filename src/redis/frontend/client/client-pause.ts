@@ -14,8 +14,8 @@ import type { CommandSpec } from '../../commands/registry.ts';
 import { isWord } from '../../resp/parse/word.ts';
 import { hasNoWrites, type KnownScripts } from '../scripting/read-only.ts';
 import { isScript } from '../scripting/script-words.ts';
-import type { Suspendable } from '../../resp/suspension/suspended-command.ts';
 import { WaitQueue } from '../../resp/suspension/wait-queue.ts';
+import { closeIfHungUp, POLL_MS, type PolledClient } from '../../resp/suspension/hang-up.ts';
 
 interface ClientPauseDeps {
   /** A monotonic clock, in ms. */
@@ -40,7 +40,8 @@ export class ClientPause {
   onChange: (isOn: boolean) => void = () => undefined;
   readonly #deps: ClientPauseDeps;
   readonly #scripts: KnownScripts;
-  readonly #waiting = new WaitQueue();
+  readonly #waiting = new WaitQueue<PolledClient>();
+  #isPolling = false;
   #until = 0;
   #isForAll = false;
 
@@ -71,7 +72,7 @@ export class ClientPause {
 
   /** Whether this command has to wait. If so, its client is held back. `queued`: the client's transaction. */
   holds(
-    client: Suspendable,
+    client: PolledClient,
     spec: CommandSpec,
     args: readonly Buffer[],
     queued: readonly Command[],
@@ -81,7 +82,23 @@ export class ClientPause {
     const mustWait = this.#isForAll ? !leadsToUnpause(spec, args) : this.concerns(commands);
     if (!mustWait) return false;
     this.#waiting.add(client);
+    this.#pollLater();
     return true;
+  }
+
+  #pollLater(): void {
+    if (this.#isPolling || this.#waiting.size === 0) return;
+    this.#isPolling = true;
+    this.#deps.after(POLL_MS, () => {
+      this.#isPolling = false;
+      this.#closeHungUp();
+      this.#pollLater();
+    });
+  }
+
+  /** As in Redis, the paused commands of a client that has hung up never run. */
+  #closeHungUp(): void {
+    for (const client of this.#waiting.clients) closeIfHungUp(client);
   }
 
   /** Whether a transaction of these commands may not run now. */
@@ -90,7 +107,7 @@ export class ClientPause {
   }
 
   /** Like `holds`, for the command inside `PIAZZA ONCE` or a similar wrapper. */
-  holdsCarried(client: Suspendable, args: readonly Buffer[]): boolean {
+  holdsCarried(client: PolledClient, args: readonly Buffer[]): boolean {
     if (this.#until === 0) return false;
     const carried = commandIn(args);
     const checked = checkCommand(carried);
@@ -136,6 +153,7 @@ export class ClientPause {
     this.#until = 0;
     this.#isForAll = false;
     this.onChange(false);
+    this.#closeHungUp();
     this.#waiting.wakeAll();
     return OK;
   }

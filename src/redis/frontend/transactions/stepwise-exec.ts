@@ -134,7 +134,7 @@ export class StepwiseExec {
       pauseMsMin: PAUSE_MS_PER_COMMAND * step.commands.length,
       isPaused: () => this.#deps.isPaused(),
       // The commands were checked against the user's earlier permissions.
-      denial: () => (connection.isClosing || connection.user?.line !== rules ? notReady : undefined),
+      denial: () => (connection.user?.line === rules ? undefined : notReady),
     };
     for (;;) {
       const reply = yield* this.#attempt(step);

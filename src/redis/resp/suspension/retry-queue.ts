@@ -3,28 +3,19 @@
  *
  * A notice is only a hint: it is lost with its link, and neither a new owner nor an older version sends it. So a command
  * is also sent again after a tenth of the time that it has waited. It is never sent during CLIENT PAUSE, and ends
- * at its deadline, when its client has left, or when its user may no longer run it.
+ * at its deadline, when its connection ends, or when its user may no longer run it.
  */
 import type { Failure } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
-import type { Suspendable } from './suspended-command.ts';
-
-/** How often the client is checked. Its socket is not read during a suspension, so a hang-up must be polled for. */
-const CHECK_MS = 20;
+import { closeIfHungUp, POLL_MS, type PolledClient } from './hang-up.ts';
 
 /** A client that hangs up is still served after a shorter wait, since it may have meant to send and forget. */
 const HANG_UP_MS = 1_000;
 
 const BACKOFF_SHARE = 0.1;
 
-export interface RetryingClient extends Suspendable {
-  /** Polls a suspended client. Absent where there is no socket. */
-  hasHungUp?(): boolean;
-  closeAfterReplies(): void;
-}
-
 export interface Retry {
-  readonly client: RetryingClient;
+  readonly client: PolledClient;
   /** When the command arrived, or last made progress. */
   readonly since: number;
   /** The pause that no notice shortens, for a command that is costly to send. */
@@ -59,9 +50,9 @@ export class RetryQueue {
     const earliestAt = clock.now() + pauseMsMin;
     let dueAt = earliestAt + Math.min(backoffMsMax, BACKOFF_SHARE * (clock.now() - since));
     const check = (): void => {
-      const error = this.errorOf(retry);
+      const error = this.errorOf(retry) ?? (retry.client.isClosing ? this.#deadline.error : undefined);
       if (error === undefined && (clock.now() < dueAt || retry.isPaused?.() === true)) {
-        cancel = clock.after(CHECK_MS, check);
+        cancel = clock.after(POLL_MS, check);
         return;
       }
       this.#wakers.delete(wake);
@@ -72,7 +63,7 @@ export class RetryQueue {
       cancel();
       cancel = clock.after(0, check);
     };
-    let cancel = clock.after(CHECK_MS, check);
+    let cancel = clock.after(POLL_MS, check);
     this.#wakers.add(wake);
   }
 
@@ -81,15 +72,11 @@ export class RetryQueue {
     this.#wakers.clear();
   }
 
-  /**
-   * The error if the command must not be sent again. If its client has hung up, the later commands are dropped, as
-   * behind a blocking command: they would overwrite what the client has written since on another connection.
-   */
+  /** The error if the command must not be sent again. */
   errorOf(retry: Retry): Failure | undefined {
     const { client, since } = retry;
     const waitedMs = this.#clock.now() - since;
-    const hasHungUp = waitedMs > HANG_UP_MS && client.hasHungUp?.() === true;
-    if (hasHungUp) client.closeAfterReplies();
+    const hasHungUp = waitedMs > HANG_UP_MS && closeIfHungUp(client);
     const isOver = hasHungUp || client.suspended?.isClosed === true || waitedMs > this.#deadline.ms;
     return isOver ? this.#deadline.error : retry.denial();
   }

@@ -96,6 +96,22 @@ describe('CLIENT PAUSE', () => {
     expect(freed).to.equal(1);
   });
 
+  it('closes a client that has hung up, before its command can run', () => {
+    const calls: string[] = [];
+    let polls = 0;
+    const gone = {
+      ...client,
+      hasHungUp: () => (polls += 1) > 1,
+      closeAfterReplies: () => calls.push('close'),
+      resume: () => calls.push('resume'),
+    };
+    pause.pause(wordsOf('CLIENT PAUSE 500'));
+    pause.holds(gone, commandOf(Buffer.from('lpop')), wordsOf('LPOP jobs'), []);
+    pass(20);
+    pause.unpause();
+    expect(calls).to.deep.equal(['close', 'resume']);
+  });
+
   it('forgets who has gone', () => {
     pause.pause(wordsOf('CLIENT PAUSE 500'));
     isHeld('GET a');

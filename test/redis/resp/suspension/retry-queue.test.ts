@@ -33,7 +33,8 @@ describe('a command that its owner could not begin', () => {
     expect(retriesOf(100, (clock) => ({ isPaused: () => clock.now() < 500 }))).to.deep.equal([500]);
   });
 
-  it('ends at its deadline, or when its client has disconnected', () => {
+  it('ends at its deadline, or when its client is killed or has disconnected', () => {
+    expect(retriesOf(100, () => ({ client: { isClosing: true } }))).to.deep.equal(['late']);
     expect(retriesOf(100, () => ({ isPaused: () => true }))).to.deep.equal(['late']);
     expect(retriesOf(100, () => ({ client: { suspended: { isClosed: true } } }))).to.deep.equal(['late']);
   });
